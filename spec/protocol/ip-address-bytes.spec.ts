@@ -16,6 +16,10 @@ describe('an address', () => {
     ['127.0.0.1', [127, 0, 0, 1]],
     ['0.0.0.0', [0, 0, 0, 0]],
     ['10.20.30.255', [10, 20, 30, 255]],
+    // As an agent with the default `bind` sends it.
+    ['10.0.0.1', groups(0, 0, 0, 0, 0, 0xffff, 0x0a00, 0x0001)],
+    ['::fffe:a00:1', groups(0, 0, 0, 0, 0, 0xfffe, 0x0a00, 0x0001)],
+    ['1::ffff:a00:1', groups(1, 0, 0, 0, 0, 0xffff, 0x0a00, 0x0001)],
     ['::1', groups(0, 0, 0, 0, 0, 0, 0, 1)],
     ['::', groups(0, 0, 0, 0, 0, 0, 0, 0)],
     ['fe80::1', groups(0xfe80, 0, 0, 0, 0, 0, 0, 1)],
@@ -27,9 +31,10 @@ describe('an address', () => {
     expect(text(...bytes)).toBe(expected)
   })
 
-  it('of any 16 bytes names these bytes', () => {
+  it('of any other 16 bytes names these bytes', () => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
+        fc.pre(Buffer.from(bytes).toString('hex', 0, 12) !== 'ffff'.padStart(24, '0'))
         const written = text(...bytes) ?? ''
         expect(isIPv6(written)).toBe(true)
         expect(expand(written)).toEqual(

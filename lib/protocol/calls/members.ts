@@ -57,12 +57,20 @@ export function readMember(reader: Reader): Member {
   return member.name === '' ? throwMalformed() : member
 }
 
-/** Reads an IP address, for which Go sends 4 or 16 bytes. Returns `''` if there is no address. */
+/** The first 12 of the 16 bytes in which Go can hold an IPv4 address: `::ffff:10.0.0.1`. */
+const IPV4_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff]
+
+/**
+ * Reads an IP address, or `''` if there is none. An IPv4 address has 16 bytes with the default `bind`, and 4 bytes if
+ * the agent was given an address. Source: memberlist, net_transport.go, `FinalAdvertiseAddr`.
+ */
 function readAddress(reader: Reader): string {
   const start = skipBytes(reader)
   const { at, bytes } = reader
-  if (at - start === 4) return `${bytes[start]}.${bytes[start + 1]}.${bytes[start + 2]}.${bytes[start + 3]}`
-  if (at - start !== 16) return ''
+  const length = at - start
+  if (length !== 4 && length !== 16) return ''
+  if (length === 4 || IPV4_PREFIX.every((byte, index) => bytes[start + index] === byte))
+    return `${bytes[at - 4]}.${bytes[at - 3]}.${bytes[at - 2]}.${bytes[at - 1]}`
   const groups = bytes.toString('hex', start, at).replace(/.{4}(?!$)/g, '$&:')
   // `URL` shortens an IPv6 address as RFC 5952 demands, and puts it in brackets.
   return new URL(`http://[${groups}]`).hostname.slice(1, -1)
