@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { isBytes, shown } from './arguments'
+import { isBytes, shown } from './support/arguments'
 
 /** The payload of an event, a query or a response. Strings are sent as UTF-8. */
 export type Payload = string | Uint8Array

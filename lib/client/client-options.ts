@@ -1,4 +1,10 @@
-import { checkBoolean, checkInteger, checkMilliseconds, checkString, withDefaults } from '../arguments'
+import {
+  checkBoolean,
+  checkInteger,
+  checkMilliseconds,
+  checkString,
+  withDefaults,
+} from '../support/arguments'
 import {
   agentAddress,
   CONNECTION_DEFAULTS,
@@ -6,7 +12,7 @@ import {
   type ResolvedOptions,
   resolveOptions,
 } from '../connection/connection-options'
-import type { BackoffLimits } from './backoff'
+import type { BackoffLimits } from './reconnecting/backoff'
 
 /**
  * How to reconnect after a loss. The pause before each attempt is random, from 0 to a limit that doubles with each

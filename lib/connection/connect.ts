@@ -1,6 +1,6 @@
 import { map, type Observable, type ObservableInput } from 'rxjs'
-import { checkOptions, shown } from '../arguments'
-import { inSubscriberContext } from '../async-context'
+import { checkOptions, shown } from '../support/arguments'
+import { inSubscriberContext } from '../support/async-context'
 import { Connection } from './connection'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
 import { closingAfter, openChannel } from './open-channel'

@@ -2,7 +2,7 @@
 import { catchError, type MonoTypeOperatorFunction } from 'rxjs'
 import { ConnectionError, ProtocolError, RpcError, SerfError, TimeoutError } from '../errors'
 import type { Call } from '../protocol/call'
-import { codeOf } from '../system-error'
+import { codeOf } from '../support/system-error'
 
 const HINTS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nobody listens there: is `serf agent` running, and is this its -rpc-addr?',

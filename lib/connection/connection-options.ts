@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
-import { type Address, checkPort, parseAddress, refuseMissingBrackets } from '../address'
-import { checkInteger, checkMilliseconds, checkNonEmpty, checkString, shown } from '../arguments'
+import { type Address, checkPort, parseAddress, refuseMissingBrackets } from '../support/address'
+import { checkInteger, checkMilliseconds, checkNonEmpty, checkString, shown } from '../support/arguments'
 import type { Call } from '../protocol/call'
 import { LOCAL_TIMEOUT } from '../protocol/commands'
 

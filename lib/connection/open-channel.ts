@@ -12,7 +12,7 @@ import {
 import { TimeoutError } from '../errors'
 import { authCall, handshakeCall } from '../protocol/calls/agent'
 import { Channel } from './channel'
-import { type Clock, systemClock } from './clock'
+import { type Clock, systemClock } from '../support/clock'
 import { connectTimedOut, openTimedOut } from './connection-errors'
 import type { ResolvedOptions } from './connection-options'
 

@@ -1,5 +1,5 @@
-import { nextTurn } from '../next-turn'
-import type { Clock, Timer } from './clock'
+import { nextTurn } from '../support/next-turn'
+import type { Clock, Timer } from '../support/clock'
 
 /** Something that ends at its deadline. */
 export interface Expiring {

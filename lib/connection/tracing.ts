@@ -4,7 +4,7 @@
  */
 import { channel, tracingChannel } from 'node:diagnostics_channel'
 import { Observable, type Subscriber, type TeardownLogic } from 'rxjs'
-import { subscribeInContext, type Receiver } from '../async-context'
+import { subscribeInContext, type Receiver } from '../support/async-context'
 import type { Call } from '../protocol/call'
 
 /**

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { nextTurn } from '../next-turn'
+import { nextTurn } from '../support/next-turn'
 import { encodeAll, type WireValue } from '../protocol/writer'
 
 /** A request that has not been written yet. */

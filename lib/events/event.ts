@@ -1,5 +1,5 @@
 import type { Observable } from 'rxjs'
-import type { Member } from '../member'
+import type { Member } from '../members/member'
 import type { Payload } from '../payload'
 
 /** The types of member events. */

@@ -1,6 +1,6 @@
 /** The operators that pass on some events and drop the others. */
 import { filter, type OperatorFunction } from 'rxjs'
-import { checkOneOf, textMatcher } from '../arguments'
+import { checkOneOf, textMatcher } from '../support/arguments'
 import {
   type CommonEvent,
   EVENT_TYPES,

@@ -12,10 +12,10 @@ import {
   type Subscribable,
   take,
 } from 'rxjs'
-import { checkOptions, isBytes, isPlainObject, shown } from '../arguments'
+import { checkOptions, isBytes, isPlainObject, shown } from '../support/arguments'
 import type { SerfError } from '../errors'
 import { isPayload, type Payload } from '../payload'
-import { codeOf } from '../system-error'
+import { codeOf } from '../support/system-error'
 import { ANSWER, type SendAnswer } from './event'
 
 /** An event that can be answered: a query from a stream or a script. */

@@ -1,5 +1,5 @@
 import { defer, type Observable } from 'rxjs'
-import { withDefaults } from '../arguments'
+import { withDefaults } from '../support/arguments'
 import { readEvent } from './read-event'
 import { answerOnce, writeProcessStdout, writeStream } from './script-answer'
 import type { ScriptEvent } from './script-event'

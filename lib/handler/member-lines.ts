@@ -1,4 +1,4 @@
-import { exactText } from '../exact-text'
+import { exactText } from '../support/exact-text'
 import { handlerError } from './handler-error'
 import type { ScriptMember } from './script-event'
 

@@ -1,5 +1,5 @@
 import { defer } from 'rxjs'
-import { shown } from '../arguments'
+import { shown } from '../support/arguments'
 import { isPayload, type Payload, payloadText } from '../payload'
 import { eventLtime, eventName, eventType, scriptContext } from './environment'
 import { parseMemberLines } from './member-lines'

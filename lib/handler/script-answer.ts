@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import type { Payload } from '../payload'
-import { messageOf } from '../system-error'
+import { messageOf } from '../support/system-error'
 import { handlerError } from './handler-error'
 
 /**

@@ -1,6 +1,6 @@
 import { fstatSync, readSync } from 'node:fs'
 import { isPayload, type Payload } from '../payload'
-import { codeOf, messageOf } from '../system-error'
+import { codeOf, messageOf } from '../support/system-error'
 import { handlerError } from './handler-error'
 
 /** Enough for a member event about tens of thousands of members. A payload has at most 60 KB. */

@@ -1,5 +1,11 @@
 import { resolve } from 'node:path'
-import { checkDictionary, checkMilliseconds, checkNonEmpty, checkString, withDefaults } from '../arguments'
+import {
+  checkDictionary,
+  checkMilliseconds,
+  checkNonEmpty,
+  checkString,
+  withDefaults,
+} from '../support/arguments'
 
 /**
  * The options of an {@link AsyncJob}. Relative paths are resolved against the working directory at `new AsyncJob()`.

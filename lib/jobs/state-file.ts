@@ -1,5 +1,5 @@
 import { linkSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { codeOf, messageOf } from '../system-error'
+import { codeOf, messageOf } from '../support/system-error'
 import type { JobState } from './job-state'
 
 /** The contents of a state file: the state that users see, and what only serfx needs. */

@@ -1,5 +1,5 @@
 import { distinctUntilChanged, map, type OperatorFunction, pipe } from 'rxjs'
-import type { Member } from '../member'
+import type { Member } from './member'
 import { type MemberCriteria, memberTest } from './member-criteria'
 
 /**

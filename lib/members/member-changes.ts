@@ -1,5 +1,5 @@
 import { concatMap, type OperatorFunction, pairwise, pipe, startWith } from 'rxjs'
-import type { Member } from '../member'
+import type { Member } from './member'
 
 /** How a member differs from the previous map. `previous` is the member before the update. */
 export type MemberChange<M extends Member = Member> =

@@ -1,5 +1,5 @@
-import { checkOneOf, checkOptions, isPattern, isPlainObject, shown, textMatcher } from '../arguments'
-import { type Member, MEMBER_STATUSES, type MemberStatus } from '../member'
+import { checkOneOf, checkOptions, isPattern, isPlainObject, shown, textMatcher } from '../support/arguments'
+import { type Member, MEMBER_STATUSES, type MemberStatus } from './member'
 
 /**
  * A member must have all of these properties. A string must be equal to the member's own. A RegExp must match somewhere

@@ -1,5 +1,5 @@
-import { shown } from '../arguments'
-import type { Member } from '../member'
+import { shown } from '../support/arguments'
+import type { Member } from './member'
 
 /**
  * Returns the member that owns a key, such as the name of a task, a customer or a file. Every node that sees the same

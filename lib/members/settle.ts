@@ -1,5 +1,5 @@
 import { asyncScheduler, debounce, defer, type MonoTypeOperatorFunction, of, tap, timer } from 'rxjs'
-import { checkMilliseconds } from '../arguments'
+import { checkMilliseconds } from '../support/arguments'
 
 /**
  * Holds back each value until no other value has arrived for `quiet` ms, and then emits only the newest. If the source

@@ -1,5 +1,5 @@
-import { isPlainObject } from '../arguments'
-import { exactBytes } from '../exact-text'
+import { isPlainObject } from '../support/arguments'
+import { exactBytes } from '../support/exact-text'
 import { addExtension, Packr } from './msgpackr'
 
 /** A value that an agent can read. `undefined` is sent as nil, like `null`. */

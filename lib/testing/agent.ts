@@ -8,10 +8,11 @@ import {
   MAX_TIMEOUT,
   shown,
   withDefaults,
-} from '../arguments'
-import type { Member } from '../member'
+} from '../support/arguments'
+import type { Member } from '../members/member'
 import { type Payload, payloadBytes } from '../payload'
-import { type Coordinate, LOG_LEVELS, type LogLevel } from '../protocol/calls/agent'
+import type { Coordinate } from '../members/rtt'
+import { LOG_LEVELS, type LogLevel } from '../protocol/calls/agent'
 import type { EventFilter } from '../protocol/calls/events'
 import { isEventFilter } from './events'
 import { type AgentFaults, checkedEnding, type Ending } from './faults'

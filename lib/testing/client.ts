@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { Subject } from 'rxjs'
-import { afterReading } from '../next-turn'
+import { afterReading } from '../support/next-turn'
 import type { AgentFaults, Ending } from './faults'
 import type { Query } from './query'
 

@@ -1,6 +1,6 @@
 import type { MemberEventType } from '../events/event'
-import { type Member, sameMember } from '../member'
-import { nextTurn } from '../next-turn'
+import { type Member, sameMember } from '../members/member'
+import { nextTurn } from '../support/next-turn'
 import type { UserEvent } from './events'
 import type { Keyring } from './keys'
 import type { Query } from './query'

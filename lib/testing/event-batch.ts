@@ -1,6 +1,6 @@
 import { exhaustMap, type Observable, race, ReplaySubject, switchMap, take, takeUntil, timer } from 'rxjs'
 import type { MemberEventType } from '../events/event'
-import type { Member } from '../member'
+import type { Member } from '../members/member'
 import type { AgentEvent, UserEvent } from './events'
 
 /**

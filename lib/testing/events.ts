@@ -1,6 +1,6 @@
 /** The events that an agent delivers to its clients. */
 import type { MemberEventType } from '../events/event'
-import type { Member } from '../member'
+import type { Member } from '../members/member'
 import type { WireValue } from '../protocol/writer'
 import { wireMember } from './members'
 import type { Query } from './query'

@@ -1,4 +1,11 @@
-import { checkInteger, checkOneOf, checkOptions, checkString, MAX_TIMEOUT, withDefaults } from '../arguments'
+import {
+  checkInteger,
+  checkOneOf,
+  checkOptions,
+  checkString,
+  MAX_TIMEOUT,
+  withDefaults,
+} from '../support/arguments'
 import { type CommandName, COMMANDS } from '../protocol/commands'
 import type { WireValue } from '../protocol/writer'
 

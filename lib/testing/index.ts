@@ -5,9 +5,10 @@
 export { TestAgent } from './agent'
 
 export type { MemberEventType } from '../events/event'
-export type { Member, MemberStatus } from '../member'
+export type { Member, MemberStatus } from '../members/member'
 export type { Payload } from '../payload'
-export type { Coordinate, LogLevel } from '../protocol/calls/agent'
+export type { Coordinate } from '../members/rtt'
+export type { LogLevel } from '../protocol/calls/agent'
 export type { CommandName } from '../protocol/commands'
 export type { EventFilter } from '../protocol/calls/events'
 export type { RestartOptions } from './agent'

@@ -8,8 +8,8 @@ import {
   checkString,
   shown,
   withDefaults,
-} from '../arguments'
-import { type Member, MEMBER_STATUSES } from '../member'
+} from '../support/arguments'
+import { type Member, MEMBER_STATUSES } from '../members/member'
 import { GOSSIP_PORT } from '../protocol/calls/members'
 import type { WireValue } from '../protocol/writer'
 

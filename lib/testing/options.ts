@@ -6,8 +6,8 @@ import {
   MAX_TIMEOUT,
   shown,
   withDefaults,
-} from '../arguments'
-import type { Member } from '../member'
+} from '../support/arguments'
+import type { Member } from '../members/member'
 import { isKey } from './keys'
 
 /** The options of a {@link TestAgent}; each may be left out. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { firstValueFrom, Subject } from 'rxjs'
-import { afterReading } from '../next-turn'
+import { afterReading } from '../support/next-turn'
 import { Client, type Stream } from './client'
 import { accepts } from './events'
 import { AgentFaults } from './faults'

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream'
 import { Client, Connection, createClient } from 'serfx'
-import { addressOf } from '../../lib/address'
+import { addressOf } from '../../lib/support/address'
 import { resolveOptions } from '../../lib/connection/connection-options'
 
 describe('an address', () => {

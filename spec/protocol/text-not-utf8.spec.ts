@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { exactBytes, exactText } from '../../lib/exact-text'
+import { exactBytes, exactText } from '../../lib/support/exact-text'
 
 const muller = Buffer.from('M\xfcller', 'latin1')
 

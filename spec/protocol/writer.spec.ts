@@ -1,7 +1,7 @@
 import { Unpackr } from 'msgpackr'
 import { rawCall } from '../../lib/protocol/calls/raw'
 import { encode, encodeAll, wireInteger, type WireValue } from '../../lib/protocol/writer'
-import { exactText } from '../../lib/exact-text'
+import { exactText } from '../../lib/support/exact-text'
 
 const unpackr = new Unpackr({ useRecords: false })
 const read = (bytes: Buffer): unknown[] => unpackr.unpackMultiple(bytes)

@@ -1,5 +1,5 @@
 import { EMPTY, switchMap } from 'rxjs'
-import { Backoff } from '../../lib/client/backoff'
+import { Backoff } from '../../lib/client/reconnecting/backoff'
 import { observe } from '../support/observe/recording'
 import { settle } from '../support/time/settle'
 import { virtualClient } from '../support/peers/virtual-client'

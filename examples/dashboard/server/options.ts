@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { addressOf } from '../../../lib/address'
+import { addressOf } from '../../../lib/support/address'
 import { agentAddress } from '../../../lib/connection/connection-options'
 import { type Action, ACTIONS } from '../state'
 import type { DashboardOptions } from './dashboard'

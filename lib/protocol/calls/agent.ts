@@ -1,5 +1,6 @@
 /** The commands about the agent itself, its connection, and the coordinates that it knows. */
-import { checkNonEmpty, checkOneOf, checkString } from '../../arguments'
+import { checkNonEmpty, checkOneOf, checkString } from '../../support/arguments'
+import type { Coordinate } from '../../members/rtt'
 import type { Call } from '../call'
 import { callOf, COMMANDS } from '../commands'
 import type { Reader } from '../reader'
@@ -102,19 +103,6 @@ const readStats = recordReader<AgentStats>(
 )
 
 export const statsCall = (): Call<AgentStats> => callOf('stats', { read: readStats })
-
-/**
- * The position of a node in the network. The distance of two coordinates estimates the round-trip time (see `rtt()`).
- */
-export interface Coordinate {
-  vec: number[]
-  /** Seconds. */
-  height: number
-  /** Seconds. */
-  adjustment: number
-  /** The estimated error, without unit. Lower is better. */
-  error: number
-}
 
 const readCoordinate = recordReader<Coordinate>(() => ({ vec: [], height: 0, adjustment: 0, error: 0 }), {
   Vec: ['vec', listOf(float)],

@@ -1,6 +1,6 @@
 /** The commands `event` and `stream`. */
 import type { Observable } from 'rxjs'
-import { checkBoolean, checkNonEmpty, checkStrings, withDefaults } from '../../arguments'
+import { checkBoolean, checkNonEmpty, checkStrings, withDefaults } from '../../support/arguments'
 import {
   ANSWER,
   isMemberEventType,
@@ -11,7 +11,7 @@ import {
   type SerfEvent,
   type UserEvent,
 } from '../../events/event'
-import type { Member } from '../../member'
+import type { Member } from '../../members/member'
 import { isText, type Payload, payloadBytes, payloadText } from '../../payload'
 import type { Call, Read, Responder } from '../call'
 import { callOf } from '../commands'

@@ -1,5 +1,5 @@
 /** The commands of the keyring, which every member carries out. */
-import { checkNonEmpty } from '../../arguments'
+import { checkNonEmpty } from '../../support/arguments'
 import type { Call } from '../call'
 import { callOf } from '../commands'
 import { recordReader } from '../record'

@@ -1,5 +1,5 @@
 /** The commands about members. */
-import { refuseMissingBrackets } from '../../address'
+import { refuseMissingBrackets } from '../../support/address'
 import {
   checkBoolean,
   checkDictionary,
@@ -7,8 +7,8 @@ import {
   checkString,
   checkStrings,
   withDefaults,
-} from '../../arguments'
-import { type Member, MEMBER_STATUSES, type MemberStatus } from '../../member'
+} from '../../support/arguments'
+import { type Member, MEMBER_STATUSES, type MemberStatus } from '../../members/member'
 import type { Call } from '../call'
 import { callOf } from '../commands'
 import { mayBeInvalid, namePattern, wholePattern } from '../patterns'

@@ -8,7 +8,7 @@ import {
   checkStrings,
   MAX_TIMEOUT,
   withDefaults,
-} from '../../arguments'
+} from '../../support/arguments'
 import { isText, type Payload, payloadBytes, payloadText } from '../../payload'
 import type { Call } from '../call'
 import { callOf } from '../commands'

@@ -1,4 +1,4 @@
-import { checkNonEmpty, isBytes, isPlainObject, shown } from '../../arguments'
+import { checkNonEmpty, isBytes, isPlainObject, shown } from '../../support/arguments'
 import type { Call } from '../call'
 import { CALL_DEFAULTS, COMMANDS, isCommandName } from '../commands'
 import type { Frame } from '../frame'

@@ -1,5 +1,5 @@
 /** The command that changes the tags of the agent's own member. */
-import { checkDictionary, checkStrings } from '../../arguments'
+import { checkDictionary, checkStrings } from '../../support/arguments'
 import type { Call } from '../call'
 import { callOf } from '../commands'
 

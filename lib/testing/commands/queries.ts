@@ -1,4 +1,4 @@
-import type { Member } from '../../member'
+import type { Member } from '../../members/member'
 import type { AgentNode } from '../node'
 import { compilePattern, tagOf } from '../patterns'
 import { Query, queryRefusal } from '../query'

@@ -1,6 +1,6 @@
 import { defer, NEVER, type Observable, of, throwError } from 'rxjs'
 import type { Member, MemberStatus, QueryAck, QueryResponse } from 'serfx'
-import { Commands } from '../../../lib/connection/commands'
+import { Commands } from '../../../lib/commands/commands'
 import type { Call, Steps } from '../../../lib/protocol/call'
 import { memberOf } from '../agents/member-of'
 

@@ -1,6 +1,6 @@
 import { Connection, type ConnectionOptions } from 'serfx'
 import { Channel } from '../../../lib/connection/channel'
-import { type Clock, systemClock } from '../../../lib/connection/clock'
+import { type Clock, systemClock } from '../../../lib/support/clock'
 import { resolveOptions } from '../../../lib/connection/connection-options'
 import { frame } from '../wire/pack'
 import { Peer } from './peer'

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../lib/connection/clock'
+import type { Clock, Timer } from '../../../lib/support/clock'
 import { settle } from './settle'
 
 interface Entry {

@@ -1,0 +1,43 @@
+import { catchError, defer, type Observable } from 'rxjs'
+import { addressOf } from '../../support/address'
+import type { Channel } from '../../connection/channel'
+import type { Clock } from '../../support/clock'
+import type { ResolvedOptions } from '../../connection/connection-options'
+import { openChannel } from '../../connection/open-channel'
+import { RpcError, type SerfError } from '../../errors'
+import { LOCAL_TIMEOUT } from '../../protocol/commands'
+import { type FailedAddress, noAddressAnswers } from '../client-errors'
+
+/**
+ * Connects to the first address that answers. Each subscription begins with the address that answered last, and tries
+ * each address once. Errors when all addresses have failed, or at once when an agent rejects the RPC auth key.
+ */
+export function connectInTurn(
+  connections: readonly [ResolvedOptions, ...ResolvedOptions[]],
+  clock: Clock,
+): Observable<Channel> {
+  const { length } = connections
+  const [{ timeout: total }] = connections
+  // With several addresses, all attempts together must leave time for the command that waits, which has the same limit.
+  // Without a limit (0), an address that never answers would keep the others from being tried.
+  const timeout = length === 1 ? total : (total || LOCAL_TIMEOUT) / (length + 1)
+  let current = 0
+  const connect = (failed: readonly FailedAddress[]): Observable<Channel> => {
+    const options = connections[current] ?? connections[0]
+    return openChannel(options, { clock, ref: false, timeout }).pipe(
+      catchError((error: unknown) => {
+        if (rejectsKey(error)) throw error
+        current = (current + 1) % length
+        const failures = [...failed, { address: addressOf(options.address), error: error as SerfError }]
+        if (failures.length === length) throw noAddressAnswers(failures)
+        return connect(failures)
+      }),
+    )
+  }
+  return defer(() => connect([]))
+}
+
+/** Whether the agent has rejected the RPC auth key. If so, the client must not try again. */
+export function rejectsKey(error: unknown): boolean {
+  return error instanceof RpcError && error.code === 'INVALID_AUTH_TOKEN'
+}

@@ -1,0 +1,73 @@
+import { Subject } from 'rxjs'
+import { MAX_TIMEOUT } from '../../support/arguments'
+import type { Clock, Timer } from '../../support/clock'
+
+/**
+ * How long a connection that nobody uses stays open, in ms. Streams without subscribers need it for up to 30 s, because
+ * an agent can crash when a stream ends under load.
+ */
+const UNUSED_TIMEOUT = 60_000
+
+/** The calls of a client, and its answers to queries, that use its connection. They keep the process alive. */
+export class ConnectionUsers {
+  /** Emits when a user no longer needs the connection. */
+  readonly released$ = new Subject<void>()
+  private readonly users = new Set<{ readonly name: string }>()
+  /** Keeps the process alive. The sockets and other timers of a client do not. */
+  private keepAlive: Timer | undefined
+  private unusedTimer: Timer | undefined
+  private closed = false
+
+  /** @param onUnused Called when there have been no users for a minute. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly onUnused: () => void,
+  ) {}
+
+  get isEmpty(): boolean {
+    return this.users.size === 0
+  }
+
+  get names(): readonly string[] {
+    return Array.from(this.users, ({ name }) => name)
+  }
+
+  /**
+   * Keeps the connection open, and the process alive, until the returned function is called.
+   * @param name Names the user of the connection in error messages.
+   */
+  hold(name: string): () => void {
+    const user = { name }
+    if (this.isEmpty) {
+      this.unusedTimer?.cancel()
+      this.holdProcess()
+    }
+    this.users.add(user)
+    return () => {
+      if (!this.users.delete(user)) return
+      if (this.isEmpty) {
+        this.keepAlive?.cancel()
+        this.startUnusedTimer()
+      }
+      if (this.released$.observed) this.released$.next()
+    }
+  }
+
+  startUnusedTimer(): void {
+    this.unusedTimer?.cancel()
+    if (this.isEmpty && !this.closed) this.unusedTimer = this.clock.after(UNUSED_TIMEOUT, this.onUnused)
+  }
+
+  /** Called when the client is closed. From then on, users do not keep the process alive. */
+  close(): void {
+    this.closed = true
+    this.keepAlive?.cancel()
+    this.unusedTimer?.cancel()
+  }
+
+  private holdProcess(): void {
+    if (this.closed) return
+    this.keepAlive = this.clock.after(MAX_TIMEOUT, () => this.holdProcess())
+    this.keepAlive.ref()
+  }
+}

@@ -1,0 +1,59 @@
+import { catchError, EMPTY, filter, map, merge, type Observable, switchMap, tap, throttle } from 'rxjs'
+import { after$, type Clock } from '../../support/clock'
+import { traceGap } from '../../connection/tracing'
+import type { Run } from '../../protocol/call'
+import { monitorCall } from '../../protocol/calls/agent'
+import { ping } from '../reconnecting/liveness'
+import type { SharedConnection } from '../reconnecting/shared-connection'
+import type { SharedStreams } from './shared-streams'
+
+/** A moment at which streams may have missed events. */
+export interface Gap {
+  /**
+   * `reconnected`: events were missed while the connection was lost. `dropped`: the agent dropped events because this
+   * client, or another client of the agent, read too slowly.
+   */
+  reason: 'reconnected' | 'dropped'
+  at: Date
+}
+
+/** Emits when streams that have subscribers may have missed events, once they receive events again. */
+export function gapsOf(
+  connection: SharedConnection,
+  streams: SharedStreams,
+  drops$: Observable<unknown>,
+): Observable<Gap> {
+  const reasons$ = merge(
+    connection.reconnected$.pipe(
+      switchMap(() => streamsAccepted(connection)),
+      map(() => 'reconnected' as const),
+    ),
+    drops$.pipe(map(() => 'dropped' as const)),
+  )
+  return streams.subscribed$.pipe(
+    switchMap((subscribed) => (subscribed ? reasons$ : EMPTY)),
+    map((reason) => ({ reason, at: new Date() })),
+    tap((gap) => traceGap({ addresses: connection.addresses, ...gap })),
+  )
+}
+
+/**
+ * Emits once the agent has accepted the streams again. An agent answers in order, and the ping is sent after the
+ * streams. If the connection is lost before the answer, this emits nothing, because the next reconnect reports a gap.
+ */
+const streamsAccepted = ({ channel }: SharedConnection): Observable<unknown> =>
+  channel ? ping(channel).pipe(catchError(() => EMPTY)) : EMPTY
+
+/** A dropped event is reported at once. All that are dropped in the next 1,000 ms are reported together, as one gap. */
+const BURST = 1_000
+
+/**
+ * Emits when the agent's log says that the agent has dropped events for any of its clients. The log names the client by
+ * its port, but a proxy may have changed the port. Source: serf 0.9.4, agent/ipc_event_stream.go.
+ */
+export const dropsInLog = (run: Run, clock: Clock): Observable<unknown> =>
+  run(monitorCall('warn')).pipe(
+    catchError(() => EMPTY),
+    filter((line) => line.includes('Dropping event to ipc.client')),
+    throttle(() => after$(BURST, clock), { leading: true, trailing: true }),
+  )

@@ -1,0 +1,213 @@
+import { Subscription, take, takeUntil, type Unsubscribable } from 'rxjs'
+import type { Receiver } from '../../support/async-context'
+import type { Channel } from '../../connection/channel'
+import { after$, type Clock } from '../../support/clock'
+import { errorForCommand } from '../../connection/connection-errors'
+import { ConnectionError, RpcError, SerfError, TimeoutError } from '../../errors'
+import { type Call, needsOwnConnection } from '../../protocol/call'
+import { lostInFlight, noConnectionInTime, noReplyAfterWait, noTurnInTime } from '../client-errors'
+import { runOnOwnConnection } from '../reconnecting/own-connection'
+import { RepeatedRecords } from './repeated-records'
+import type { SharedConnection, Waiter } from '../reconnecting/shared-connection'
+
+/** The pause before a call that has lost its own connection opens another one, in ms. */
+const RETRY_DELAY = 1_000
+
+/**
+ * A call of one subscriber. The call waits until the client is connected, and is then sent over the shared connection
+ * or over a connection of its own. If the call fails, the method `error` decides whether to send it again.
+ */
+export class Operation<T> implements Waiter, Receiver<T> {
+  /** How long the call may wait for a connection and its reply together, in ms; 0 is no limit. */
+  private readonly timeout: number
+  /** The time of the clock at which the call times out. */
+  private deadline = Infinity
+  /** How long other calls, which had to end first, have delayed this one, in ms. */
+  private waited = 0
+  /** Whether the agent may have received the call in an earlier attempt. */
+  private wasSent = false
+  /** The current attempt, or the pause before the next one. `undefined` while the call waits to be connected. */
+  private attempt: Unsubscribable | undefined
+  /** Set while the call keeps the shared connection open. */
+  private release: (() => void) | undefined
+  private readonly repeated: RepeatedRecords | undefined
+
+  constructor(
+    private readonly call: Call<T>,
+    private readonly connection: SharedConnection,
+    private readonly clock: Clock,
+    private readonly observer: Receiver<T>,
+  ) {
+    this.timeout = connection.timeoutOf(call)
+    if (call.keptRecords > 0) this.repeated = new RepeatedRecords(call.keptRecords)
+  }
+
+  /** @param since The time of the clock from which the timeout counts. Default: now. */
+  start(since?: number): void {
+    this.holdConnection()
+    const now = this.clock.now()
+    if (since !== undefined) this.waited = now - since
+    if (this.timeout > 0 && !this.call.endless) this.deadline = now - this.waited + this.timeout
+    if (now < this.deadline) this.send()
+    else this.expire()
+  }
+
+  /** Keeps the shared connection open, and the call alive after a loss. */
+  holdConnection(): void {
+    this.release ??= this.connection.users.hold(this.call.command)
+  }
+
+  /** After this, the call completes when the connection is lost, and is not sent again. */
+  releaseConnection(): void {
+    this.release?.()
+    this.release = undefined
+  }
+
+  /** Called when the call has ended, and when the subscriber unsubscribes. */
+  unsubscribe(): void {
+    this.attempt?.unsubscribe()
+    this.connection.stopWaiting(this)
+    this.releaseConnection()
+  }
+
+  /** `false` while the call waits to be connected. */
+  get inFlight(): boolean {
+    return this.attempt !== undefined
+  }
+
+  private send(): void {
+    const { channel, finalError } = this.connection
+    // A stream waits for a connection without a limit.
+    if (!channel && this.call.endless) this.deadline = Infinity
+    if (finalError) this.fail(finalError)
+    else if (channel) this.onConnected(channel)
+    else this.connection.wait(this, this.timeLeft())
+  }
+
+  onConnected(channel: Channel): void {
+    const { call, clock, connection } = this
+    // A new stream must be accepted within its timeout, which begins now. One that goes on after a loss has no limit,
+    // so that it never ends because of a slow agent.
+    if (call.endless && !this.wasSent && this.deadline === Infinity)
+      this.deadline = clock.now() + (this.timeout || Infinity)
+    if (!needsOwnConnection(call)) {
+      this.attempt = channel.start(call, this, this.timeLeft())
+      return
+    }
+    this.repeated?.restart()
+    // `subscribe` may emit at once, and the subscriber may then unsubscribe. So `this.attempt` is set before.
+    const attempt = new Subscription()
+    this.attempt = attempt
+    attempt.add(runOnOwnConnection(call, channel, connection, clock, () => this.timeLeft()).subscribe(this))
+  }
+
+  // The current attempt calls `next`, `complete` and `error`.
+
+  next(value: T): void {
+    if (!this.repeated?.isRepeat(value)) this.observer.next(value)
+  }
+
+  complete(): void {
+    this.attempt = undefined
+    this.observer.complete()
+  }
+
+  error(error: unknown): void {
+    const { call, connection, observer } = this
+    this.attempt = undefined
+    if (!isUnsent(error)) {
+      this.wasSent = true
+      if (call.endless) this.deadline = Infinity
+    }
+    const holdsConnection = this.release !== undefined
+    if (!holdsConnection) observer.complete()
+    else if (connection.finalError) this.fail(connection.finalError)
+    else if (error instanceof RpcError) this.onRefusal(error)
+    else if (this.canBeSentAgain(error)) this.sendAgain(error)
+    else observer.error(this.withReason(error))
+  }
+
+  private onRefusal(error: RpcError): void {
+    const { call, connection, observer } = this
+    if (!call.patternMayBeInvalid || error.code !== 'INVALID_FILTER') {
+      observer.error(error)
+      return
+    }
+    // The channel reports `INVALID_FILTER` when the agent closes the connection without a reply. The agent does this
+    // because of an invalid pattern, but also when it stops. If it has stopped, the shared connection has ended too.
+    const { channel } = connection
+    this.pauseThen(() => {
+      const agentStopped = !channel || channel !== connection.channel
+      if (agentStopped) this.send()
+      else observer.error(error)
+    })
+  }
+
+  private canBeSentAgain(error: unknown): boolean {
+    const { call, connection } = this
+    if (!this.isInTime) return false
+    if (isUnsent(error)) return true
+    if (call.afterLoss === 'never' || !connection.reconnects) return false
+    // A stream also goes on when the shared connection has ended because of another command's unreadable reply.
+    return error instanceof ConnectionError || (call.endless && !connection.channel)
+  }
+
+  private sendAgain(error: unknown): void {
+    // While the shared connection is open, the client does not reconnect, so the call must try again by itself.
+    if (needsOwnConnection(this.call) && this.connection.channel)
+      this.pauseThen(() => (this.isInTime ? this.send() : this.observer.error(this.withReason(error))))
+    else this.send()
+  }
+
+  /** Called when the client has given up connecting, or was closed. */
+  fail(error: SerfError): void {
+    this.observer.error(errorForCommand(this.call.command, error, { sent: this.wasSent }))
+  }
+
+  /** Called when the call has timed out before it was sent. */
+  expire(): void {
+    this.observer.error(this.notSentInTime())
+  }
+
+  /** Adds to the message how long the command has waited, or why it is not sent again. */
+  private withReason(error: unknown): unknown {
+    const { call } = this
+    if (isUnsent(error)) return this.notSentInTime(error)
+    if (error instanceof TimeoutError && this.wasDelayed) return noReplyAfterWait(error, this.waited)
+    const isLost = error instanceof ConnectionError && error.code === 'CONNECTION_LOST'
+    return isLost ? lostInFlight(call.command, call.afterLoss !== 'never', error) : error
+  }
+
+  private notSentInTime(error?: SerfError): SerfError {
+    const { call, timeout } = this
+    const { addressText, channel, lastError } = this.connection
+    if (channel && this.wasDelayed) return noTurnInTime(call.command, timeout)
+    return noConnectionInTime(call.command, addressText, timeout, this.wasSent, error ?? lastError)
+  }
+
+  /** Whether other calls have taken more than half of the timeout. */
+  private get wasDelayed(): boolean {
+    return this.waited > this.timeout / 2
+  }
+
+  private get isInTime(): boolean {
+    return this.clock.now() < this.deadline
+  }
+
+  /** In ms; 0 is no limit. */
+  private timeLeft(): number {
+    if (this.deadline === Infinity) return 0
+    return Math.max(1, Math.ceil(this.deadline - this.clock.now()))
+  }
+
+  private pauseThen(next: () => void): void {
+    const { clock, connection } = this
+    const delay = Math.min(RETRY_DELAY, this.timeLeft() || Infinity)
+    this.attempt = after$(delay, clock)
+      .pipe(take(1), takeUntil(connection.closed$))
+      .subscribe({ next, error: (error: unknown) => this.fail(error as SerfError) })
+  }
+}
+
+/** Whether the error says that the call was never sent. */
+const isUnsent = (error: unknown): error is SerfError => error instanceof SerfError && error.notSent === true

@@ -1,0 +1,49 @@
+import { forkJoin, map, of } from 'rxjs'
+import type { Member, MemberStatus } from '../members/member'
+import type { Steps } from '../protocol/call'
+import { membersCall, membersFilteredCall } from '../protocol/calls/members'
+import type { QueryOptions } from '../protocol/calls/queries'
+import { anywherePattern } from '../protocol/patterns'
+
+/** Whether a query asks no node. It must not be sent, because an agent takes an empty list to mean all nodes. */
+export const asksNobody = ({ filterNodes }: QueryOptions): boolean => filterNodes?.length === 0
+
+/** The alive nodes that a query asks, and the nodes that should answer but are unknown or not alive. Sorted by name. */
+export interface Audience {
+  readonly asked: readonly string[]
+  readonly notAlive: readonly string[]
+}
+
+/** Finds the members that the filters of a query select, according to the agent. Emits once. */
+export function audienceOf({ filterNodes, filterTags = {} }: QueryOptions): Steps<Audience> {
+  const byTags = Object.keys(filterTags).length > 0
+  const selection = byTags ? membersFilteredCall({ tags: filterTags }, anywherePattern) : membersCall()
+  if (!filterNodes) {
+    // Without `filterNodes`, a node that has left is not expected to answer.
+    return (run) =>
+      run(selection).pipe(map((selected) => sorted(namesOf(selected, 'alive'), namesOf(selected, 'failed'))))
+  }
+  const names = [...new Set(filterNodes)]
+  return (run) =>
+    // A named node is not selected if it has other tags, or is unknown. The list of all members shows which.
+    forkJoin([run(selection), byTags ? run(membersCall()) : of([])]).pipe(
+      map(([selected, all]) => {
+        const alive = new Set(namesOf(selected, 'alive'))
+        const withTheseTags = new Set(namesOf(selected))
+        const hasOtherTags = new Set(namesOf(all).filter((name) => !withTheseTags.has(name)))
+        return sorted(
+          names.filter((name) => alive.has(name)),
+          names.filter((name) => !alive.has(name) && !hasOtherTags.has(name)),
+        )
+      }),
+    )
+}
+
+/** @param wanted Default: any status. */
+const namesOf = (members: readonly Member[], wanted?: MemberStatus): string[] =>
+  members.filter(({ status }) => wanted === undefined || status === wanted).map(({ name }) => name)
+
+const sorted = (asked: string[], notAlive: string[]): Audience => ({
+  asked: Object.freeze(asked.sort()),
+  notAlive: Object.freeze(notAlive.sort()),
+})
