@@ -8,7 +8,7 @@ import {
   withDefaults,
 } from '../support/arguments'
 import type { Member } from '../members/member'
-import { isKey } from './keys'
+import { isKey } from './cluster/keys'
 
 /** The options of a {@link TestAgent}; each may be left out. */
 export interface TestAgentOptions {

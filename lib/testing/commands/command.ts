@@ -3,13 +3,13 @@ import type { Reader } from '../../protocol/reader'
 import { type Fields, recordReader } from '../../protocol/record'
 import { boolean, bytes, exactInteger, listOf, mapOf, type ReadValue, string } from '../../protocol/values'
 import type { WireValue } from '../../protocol/writer'
-import type { Client, Seq } from '../client'
-import type { AgentNode } from '../node'
+import type { ConnectedClient, Seq } from '../server/connected-client'
+import type { AgentNode } from '../cluster/node'
 
-/** A request without its body. */
-export interface Request {
+/** What a command needs besides its body: who has sent it to which agent, and how to reply. */
+export interface CommandContext {
   readonly agent: AgentNode
-  readonly client: Client
+  readonly client: ConnectedClient
   readonly seq: Seq
   /** Sends a reply or a record: a header, and `body` if it is given. An empty error means success. */
   readonly reply: (error: string, body?: WireValue) => void
@@ -18,7 +18,7 @@ export interface Request {
 export interface Command {
   /** Missing for a command without a body. */
   readonly readBody?: ReadValue<object>
-  readonly run: (request: Request, body: never) => void
+  readonly run: (context: CommandContext, body: never) => void
 }
 
 // Defaults for fields that a client leaves out. `readerFor` finds the type of a field from its default.
@@ -30,7 +30,7 @@ export const ZERO = 0 as number | bigint
 /** A command whose body has the fields of `defaults`. */
 export function command<Body extends object>(
   defaults: Body,
-  run: (request: Request, body: Body) => void,
+  run: (context: CommandContext, body: Body) => void,
 ): Command {
   const fields = Object.entries(defaults).map(([name, value]) => [name, [name, readerFor(value)]])
   return { readBody: recordReader(() => ({ ...defaults }), Object.fromEntries(fields) as Fields<Body>), run }

@@ -1,4 +1,4 @@
-import { command, ZERO, type Request } from './command'
+import { command, ZERO, type CommandContext } from './command'
 
 export const connectionCommands = {
   handshake: command({ Version: ZERO }, ({ client, reply }, { Version }) => {
@@ -20,7 +20,7 @@ export const connectionCommands = {
 
   /** Figures that a TestAgent does not have are 0 or 1. */
   stats: {
-    run: ({ agent, reply }: Request) => {
+    run: ({ agent, reply }: CommandContext) => {
       const { visibleCluster, members, name, self } = agent
       const count = (status: string) => String(members.filter((member) => member.status === status).length)
       reply('', {

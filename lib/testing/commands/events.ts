@@ -1,8 +1,8 @@
 import { concat, EMPTY, filter, map, type Observable, Subject, take, takeUntil } from 'rxjs'
 import { LOG_LEVELS } from '../../protocol/calls/agent'
 import type { WireValue } from '../../protocol/writer'
-import { accepts, eventRecord, isEventFilter } from '../events'
-import { command, ZERO, NO_PAYLOAD, type Request } from './command'
+import { accepts, eventRecord, isEventFilter } from '../cluster/events'
+import { command, ZERO, NO_PAYLOAD, type CommandContext } from './command'
 
 export const eventCommands = {
   event: command(
@@ -14,8 +14,8 @@ export const eventCommands = {
     },
   ),
 
-  stream: command({ Type: '' }, (request, { Type }) => {
-    const { agent, client, reply } = request
+  stream: command({ Type: '' }, (context, { Type }) => {
+    const { agent, client, reply } = context
     if (!isEventFilter(Type)) {
       reply('Invalid event filter')
       return
@@ -33,11 +33,11 @@ export const eventCommands = {
         return eventRecord(event, client.queries.length)
       }),
     )
-    sendRecords(request, record$, Type)
+    sendRecords(context, record$, Type)
   }),
 
-  monitor: command({ LogLevel: '' }, (request, { LogLevel }) => {
-    const { agent, client, reply } = request
+  monitor: command({ LogLevel: '' }, (context, { LogLevel }) => {
+    const { agent, client, reply } = context
     const lowest = LOG_LEVELS.findIndex((level) => level === LogLevel.toLowerCase())
     const hasMonitor = [...client.streams.values()].some((stream) => stream.filter === undefined)
     if (lowest < 0) reply(`Unknown log level: ${LogLevel.toUpperCase()}`)
@@ -45,7 +45,7 @@ export const eventCommands = {
     else {
       reply('')
       const line$ = agent.log.line$.pipe(filter(({ level }) => LOG_LEVELS.indexOf(level) >= lowest))
-      sendRecords(request, line$.pipe(map(({ line }) => ({ Log: line }))))
+      sendRecords(context, line$.pipe(map(({ line }) => ({ Log: line }))))
     }
   }),
 
@@ -59,7 +59,7 @@ export const eventCommands = {
 
 /** Sends records until `stop` or the end of the connection. */
 function sendRecords(
-  { agent, client, seq, reply }: Request,
+  { agent, client, seq, reply }: CommandContext,
   record$: Observable<WireValue>,
   eventFilter?: string,
 ): void {

@@ -1,26 +1,26 @@
-import { isBase64, KEY_CHANGES } from '../keys'
-import { type Command, command, type Request } from './command'
+import { isBase64, KEY_CHANGES } from '../cluster/keys'
+import { type Command, command, type CommandContext } from './command'
 
 export const keyCommands = {
   'install-key': keyCommand('install-key'),
   'use-key': keyCommand('use-key'),
   'remove-key': keyCommand('remove-key'),
   'list-keys': {
-    run: (request: Request) => {
-      const { alive, keys } = request.agent.visibleCluster
+    run: (context: CommandContext) => {
+      const { alive, keys } = context.agent.visibleCluster
       const failure = keys.length === 0 ? 'Keyring is empty (encryption not enabled)' : undefined
-      replyWithReport(request, failure, Object.fromEntries(keys.map((key) => [key, alive.length])))
+      replyWithReport(context, failure, Object.fromEntries(keys.map((key) => [key, alive.length])))
     },
   },
 }
 
 function keyCommand(name: keyof typeof KEY_CHANGES): Command {
-  return command({ Key: '' }, (request, { Key }) => {
-    const { visibleCluster } = request.agent
+  return command({ Key: '' }, (context, { Key }) => {
+    const { visibleCluster } = context.agent
     if (!isBase64(Key)) {
       const place = Math.max(Key.search(/[^A-Za-z0-9+/]/), 0)
       const body = { Keys: null, Messages: {}, NumErr: 0, NumNodes: 0, NumResp: 0 }
-      request.reply(`illegal base64 data at input byte ${place}`, body)
+      context.reply(`illegal base64 data at input byte ${place}`, body)
       return
     }
     const isEncrypted = visibleCluster.keys.length > 0
@@ -29,13 +29,13 @@ function keyCommand(name: keyof typeof KEY_CHANGES): Command {
       : 'No keyring to modify (encryption not enabled)'
     const failure = typeof keysOrFailure === 'string' ? keysOrFailure : undefined
     if (typeof keysOrFailure !== 'string') visibleCluster.keys = keysOrFailure
-    replyWithReport(request, failure)
+    replyWithReport(context, failure)
   })
 }
 
 /** Replies to a keyring command as if all nodes had succeeded, or had reported the same failure. */
 function replyWithReport(
-  { agent, reply }: Request,
+  { agent, reply }: CommandContext,
   failure: string | undefined,
   keys: Readonly<Record<string, number>> | null = null,
 ): void {

@@ -1,8 +1,8 @@
 import { encode } from '../../protocol/writer'
 import { gossipAddress, wireMember, withPort, withSerfNames } from '../members'
-import { type AgentNode, runningAgents } from '../node'
+import { type AgentNode, runningAgents } from '../cluster/node'
 import { compilePattern, tagOf } from '../patterns'
-import { command, NO_TAGS, NO_TEXTS, type Request } from './command'
+import { command, NO_TAGS, NO_TEXTS, type CommandContext } from './command'
 
 /** The size limit of encoded tags, in bytes. Source: serf 0.9.4, memberlist.MetaMaxSize. */
 const TAGS_LIMIT = 512
@@ -17,7 +17,7 @@ const NO_COORDINATE = { vec: null, height: 0, adjustment: 0, error: 0 }
 
 export const memberCommands = {
   members: {
-    run: ({ agent, reply }: Request) => reply('', { Members: agent.members.map(wireMember) }),
+    run: ({ agent, reply }: CommandContext) => reply('', { Members: agent.members.map(wireMember) }),
   },
 
   'members-filtered': command(
@@ -60,7 +60,7 @@ export const memberCommands = {
   }),
 
   leave: {
-    run: ({ agent, reply }: Request) => {
+    run: ({ agent, reply }: CommandContext) => {
       agent.after(LEAVE_TIME, () => {
         reply('')
         agent.leave()

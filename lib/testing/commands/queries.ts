@@ -1,7 +1,7 @@
 import type { Member } from '../../members/member'
-import type { AgentNode } from '../node'
+import type { AgentNode } from '../cluster/node'
 import { compilePattern, tagOf } from '../patterns'
-import { Query, queryRefusal } from '../query'
+import { PendingQuery, queryRefusal } from '../cluster/pending-query'
 import { command, ZERO, NO_PAYLOAD, NO_TAGS, NO_TEXTS } from './command'
 
 const QUERY_DEFAULTS = {
@@ -27,13 +27,13 @@ export const queryCommands = {
       reply('', { From, Payload: answer, Type })
     const ltime = visibleCluster.queryTime++
     const agents = new Map([...visibleCluster.agents].map((known) => [known.name, known]))
-    const queries: Query[] = []
+    const queries: PendingQuery[] = []
     for (const { name: node } of selectedMembers(agent, body)) {
       // This agent also answers for members that have no agent in this process.
       const receiver = agents.get(node) ?? agent
       if (!receiver.running) continue
       if (RequestAck) send('ack', node, null)
-      const query = new Query(node, Name, Payload, ltime, options.queryResponseSizeLimit, (answer) =>
+      const query = new PendingQuery(node, Name, Payload, ltime, options.queryResponseSizeLimit, (answer) =>
         send('response', node, answer),
       )
       queries.push(query)

@@ -1,5 +1,5 @@
 import { ReplaySubject } from 'rxjs'
-import type { LogLevel } from '../protocol/calls/agent'
+import type { LogLevel } from '../../protocol/calls/agent'
 
 /** How many earlier lines a new monitor gets. */
 const KEPT_LINES = 512

@@ -5,9 +5,9 @@ import {
   checkString,
   MAX_TIMEOUT,
   withDefaults,
-} from '../support/arguments'
-import { type CommandName, COMMANDS } from '../protocol/commands'
-import type { WireValue } from '../protocol/writer'
+} from '../../support/arguments'
+import { type CommandName, COMMANDS } from '../../protocol/commands'
+import type { WireValue } from '../../protocol/writer'
 
 /** How a TCP connection ends: with a FIN (closed) or with a RST (reset). */
 export type Ending = 'fin' | 'rst'

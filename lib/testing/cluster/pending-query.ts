@@ -1,10 +1,10 @@
-import { encode, type WireValue } from '../protocol/writer'
+import { encode, type WireValue } from '../../protocol/writer'
 
 /** `serf reachability` sends this query. Every node acknowledges it, and no client sees it. */
 export const PING = '_serf_ping'
 
 /** A query at one node. A handler of the test or a client can answer it once, until the deadline. */
-export class Query {
+export class PendingQuery {
   readonly type = 'query'
   private answered = false
   private ended = false

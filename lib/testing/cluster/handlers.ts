@@ -1,7 +1,7 @@
 /** The functions that a test sets to handle queries and user events. */
-import { type Payload, payloadBytes } from '../payload'
-import type { UserEvent } from './events'
-import { contentOf, type Query } from './query'
+import { type Payload, payloadBytes } from '../../payload'
+import type { FiredEvent } from './events'
+import { contentOf, type PendingQuery } from './pending-query'
 
 /** A user event as it reaches the agent's own node. */
 export interface ReceivedUserEvent {
@@ -37,7 +37,7 @@ export class Handlers {
   /** The errors that handlers have thrown. `TestAgent.stop` reports the first one. */
   readonly errors: unknown[] = []
 
-  answer(query: Query): void {
+  answer(query: PendingQuery): void {
     void this.call(async () => {
       const answer = await this.forQueries.get(query.name)?.({
         ...contentOf(query.payload),
@@ -47,7 +47,7 @@ export class Handlers {
     })
   }
 
-  handle({ name, payload, ltime, coalesce }: UserEvent): void {
+  handle({ name, payload, ltime, coalesce }: FiredEvent): void {
     void this.call(async () =>
       this.forUserEvents.get(name)?.({ name, ...contentOf(payload), ltime, coalesce }),
     )

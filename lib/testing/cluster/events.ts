@@ -1,17 +1,17 @@
 /** The events that an agent delivers to its clients. */
-import type { MemberEventType } from '../events/event'
-import type { Member } from '../members/member'
-import type { WireValue } from '../protocol/writer'
-import { wireMember } from './members'
-import type { Query } from './query'
+import type { MemberEventType } from '../../events/event'
+import type { Member } from '../../members/member'
+import type { WireValue } from '../../protocol/writer'
+import { wireMember } from '../members'
+import type { PendingQuery } from './pending-query'
 
-export interface MemberEvent {
+export interface MemberReport {
   readonly type: MemberEventType
   readonly name: ''
   readonly members: readonly Member[]
 }
 
-export interface UserEvent {
+export interface FiredEvent {
   readonly type: 'user'
   readonly name: string
   readonly payload: Buffer | null
@@ -19,7 +19,7 @@ export interface UserEvent {
   readonly coalesce: boolean
 }
 
-export type AgentEvent = MemberEvent | UserEvent | Query
+export type AgentEvent = MemberReport | FiredEvent | PendingQuery
 
 /** The record that a client gets for an event. The client answers a query with this `id`. */
 export function eventRecord(event: AgentEvent, id: number): WireValue {

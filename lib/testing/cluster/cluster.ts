@@ -1,9 +1,9 @@
-import type { MemberEventType } from '../events/event'
-import { type Member, sameMember } from '../members/member'
-import { nextTurn } from '../support/next-turn'
-import type { UserEvent } from './events'
+import type { MemberEventType } from '../../events/event'
+import { type Member, sameMember } from '../../members/member'
+import { nextTurn } from '../../support/next-turn'
+import type { FiredEvent } from './events'
 import type { Keyring } from './keys'
-import type { Query } from './query'
+import type { PendingQuery } from './pending-query'
 
 /** An agent as its cluster knows it. */
 export interface ClusterAgent {
@@ -15,8 +15,8 @@ export interface ClusterAgent {
   wholeCluster: Cluster
   after(delay: number, callback: () => void): void
   memberChanged(type: MemberEventType, member: Member, wasAlive?: boolean): void
-  receiveUserEvent(event: UserEvent): void
-  receiveQuery(query: Query): void
+  receiveUserEvent(event: FiredEvent): void
+  receiveQuery(query: PendingQuery): void
 }
 
 /** How many user events are kept for agents that join with `replay`. */
@@ -30,7 +30,7 @@ export class Cluster {
   /** The Lamport counters of the next user event and the next query. */
   eventTime = 1
   queryTime = 1
-  private events: UserEvent[] = []
+  private events: FiredEvent[] = []
   /** The agents that have fired user events in this turn of the event loop, by the name and payload of the event. */
   private readonly firedNow = new Map<string, ClusterAgent>()
 
@@ -74,7 +74,7 @@ export class Cluster {
     if (firedBy !== undefined && firedBy !== sender) return
     if (this.firedNow.size === 0) nextTurn(() => this.firedNow.clear())
     this.firedNow.set(content, sender)
-    const event: UserEvent = { type: 'user', name, payload, ltime: this.eventTime++, coalesce }
+    const event: FiredEvent = { type: 'user', name, payload, ltime: this.eventTime++, coalesce }
     if (this.events.push(event) > KEPT_EVENTS) this.events.shift()
     for (const agent of this.agents) agent.receiveUserEvent(event)
   }

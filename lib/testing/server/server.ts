@@ -1,11 +1,11 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { firstValueFrom, Subject } from 'rxjs'
-import { afterReading } from '../support/next-turn'
-import { Client, type Stream } from './client'
-import { accepts } from './events'
+import { afterReading } from '../../support/next-turn'
+import { ConnectedClient, type Stream } from './connected-client'
+import { accepts } from '../cluster/events'
 import { AgentFaults } from './faults'
-import type { AgentNode } from './node'
+import type { AgentNode } from '../cluster/node'
 import { type ReceivedRequest, Session } from './session'
 
 /** 5,000 checks take about 50 ms. A client needs less to open a stream. A timer would not work with fake timers. */
@@ -15,7 +15,7 @@ const CHECKS_FOR_NEW_STREAM = 5_000
 export class AgentServer {
   readonly host = '127.0.0.1'
   readonly faults = new AgentFaults(this)
-  readonly clients = new Set<Client>()
+  readonly clients = new Set<ConnectedClient>()
   readonly requests$ = new Subject<ReceivedRequest>()
   private server: Server | undefined
 
@@ -77,7 +77,7 @@ export class AgentServer {
   }
 
   private accept(socket: Socket): void {
-    const client = new Client(socket, this.faults, this.agent.options.authKey === '')
+    const client = new ConnectedClient(socket, this.faults, this.agent.options.authKey === '')
     new Session(this.agent, client, this.faults, this.requests$)
     this.clients.add(client)
     socket.once('close', () => this.clients.delete(client))

@@ -1,16 +1,16 @@
 import { firstValueFrom, map, merge, Subject, type Subscription, takeUntil, timer } from 'rxjs'
-import { MAX_TIMEOUT, shown } from '../support/arguments'
-import type { MemberEventType } from '../events/event'
-import type { Member } from '../members/member'
-import type { Coordinate } from '../members/rtt'
+import { MAX_TIMEOUT, shown } from '../../support/arguments'
+import type { MemberEventType } from '../../events/event'
+import type { Member } from '../../members/member'
+import type { Coordinate } from '../../members/rtt'
 import { Cluster, type ClusterAgent } from './cluster'
 import { EventBatch } from './event-batch'
-import type { AgentEvent, UserEvent } from './events'
+import type { AgentEvent, FiredEvent } from './events'
 import { Handlers } from './handlers'
 import { AgentLog } from './log'
-import { completeMember, defaultMember, gossipAddress } from './members'
-import type { ResolvedTestAgentOptions } from './options'
-import { type CapturedAnswer, contentOf, messageSize, PING, Query } from './query'
+import { completeMember, defaultMember, gossipAddress } from '../members'
+import type { ResolvedTestAgentOptions } from '../options'
+import { type CapturedAnswer, contentOf, messageSize, PING, PendingQuery } from './pending-query'
 
 /** How many ms the other agents need to notice that an agent has stopped. Real agents need 4,000 to 6,000. */
 const FAILED_AFTER = 1_000
@@ -159,14 +159,14 @@ export class AgentNode implements ClusterAgent {
     if (this.running) this.batch.addChange(type, member, wasAlive)
   }
 
-  receiveUserEvent(event: UserEvent): void {
+  receiveUserEvent(event: FiredEvent): void {
     if (!this.running) return
     if (event.coalesce) this.batch.addUserEvent(event)
     else this.deliver(event)
   }
 
   /** Receives a query for the agent's own node, or for a member that has no agent in this process. */
-  receiveQuery(query: Query): void {
+  receiveQuery(query: PendingQuery): void {
     if (query.node === this.name && query.name !== PING) this.deliver(query)
     this.handlers.answer(query)
   }
@@ -180,7 +180,7 @@ export class AgentNode implements ClusterAgent {
     const answer$ = new Subject<CapturedAnswer>()
     const ltime = this.visibleCluster.queryTime++
     const { queryResponseSizeLimit } = this.options
-    const query = new Query(this.name, name, payload, ltime, queryResponseSizeLimit, (answer) =>
+    const query = new PendingQuery(this.name, name, payload, ltime, queryResponseSizeLimit, (answer) =>
       answer$.next(contentOf(answer)),
     )
     const end$ = merge(timer(timeout), this.stopped$).pipe(map(() => undefined))

@@ -1,7 +1,7 @@
 import { exhaustMap, type Observable, race, ReplaySubject, switchMap, take, takeUntil, timer } from 'rxjs'
-import type { MemberEventType } from '../events/event'
-import type { Member } from '../members/member'
-import type { AgentEvent, UserEvent } from './events'
+import type { MemberEventType } from '../../events/event'
+import type { Member } from '../../members/member'
+import type { AgentEvent, FiredEvent } from './events'
 
 /**
  * Collects events until none has arrived for `quiescentPeriod`, but never for longer than `coalescePeriod`. Then
@@ -9,7 +9,7 @@ import type { AgentEvent, UserEvent } from './events'
  */
 export class EventBatch {
   private readonly changes = new Map<string, { type: MemberEventType; member: Member; wasAlive: boolean }>()
-  private readonly userEvents = new Map<string, UserEvent>()
+  private readonly userEvents = new Map<string, FiredEvent>()
   /** Repeats the last value, because `quiet$` subscribes only after the first event of a batch. */
   private readonly added$ = new ReplaySubject<void>(1)
 
@@ -30,7 +30,7 @@ export class EventBatch {
     this.scheduleFlush()
   }
 
-  addUserEvent(event: UserEvent): void {
+  addUserEvent(event: FiredEvent): void {
     this.userEvents.set(event.name, event)
     this.scheduleFlush()
   }

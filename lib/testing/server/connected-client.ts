@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net'
 import { Subject } from 'rxjs'
-import { afterReading } from '../support/next-turn'
+import { afterReading } from '../../support/next-turn'
 import type { AgentFaults, Ending } from './faults'
-import type { Query } from './query'
+import type { PendingQuery } from '../cluster/pending-query'
 
 /** The agent drops events for a client that has more than this to read. */
 const MAX_UNREAD_BYTES = 1024 * 1024
@@ -16,13 +16,13 @@ export interface Stream {
 }
 
 /** What the agent knows about a connected client, and the way to send bytes to the client. */
-export class Client {
+export class ConnectedClient {
   /** `host:port` */
   readonly address: string
   handshaken = false
   readonly streams = new Map<Seq, Stream>()
   /** The queries that the client has received. Their ids count from 1. */
-  readonly queries: Query[] = []
+  readonly queries: PendingQuery[] = []
   readonly closed$ = new Subject<void>()
   private readonly unsent: Uint8Array[] = []
   private sending: Promise<void> | undefined

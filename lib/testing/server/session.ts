@@ -1,16 +1,16 @@
 import type { Subject } from 'rxjs'
-import { AUTH_REQUIRED, HANDSHAKE_REQUIRED } from '../protocol/agent-errors'
-import { bodyFollows } from '../protocol/call'
-import { type CommandName, COMMANDS, isCommandName } from '../protocol/commands'
-import { INCOMPLETE, Reader } from '../protocol/reader'
-import { recordReader } from '../protocol/record'
-import { exactInteger, string } from '../protocol/values'
-import { encode, wireInteger } from '../protocol/writer'
-import type { Client, Seq } from './client'
-import { AGENT_COMMANDS } from './commands'
-import type { Request } from './commands/command'
+import { AUTH_REQUIRED, HANDSHAKE_REQUIRED } from '../../protocol/agent-errors'
+import { bodyFollows } from '../../protocol/call'
+import { type CommandName, COMMANDS, isCommandName } from '../../protocol/commands'
+import { INCOMPLETE, Reader } from '../../protocol/reader'
+import { recordReader } from '../../protocol/record'
+import { exactInteger, string } from '../../protocol/values'
+import { encode, wireInteger } from '../../protocol/writer'
+import type { ConnectedClient, Seq } from './connected-client'
+import { AGENT_COMMANDS } from '../commands'
+import type { CommandContext } from '../commands/command'
 import type { AgentFaults, Drop } from './faults'
-import type { AgentNode } from './node'
+import type { AgentNode } from '../cluster/node'
 
 /** A request of a client. */
 export interface ReceivedRequest {
@@ -36,7 +36,7 @@ export class Session {
 
   constructor(
     private readonly agent: AgentNode,
-    private readonly client: Client,
+    private readonly client: ConnectedClient,
     private readonly faults: AgentFaults,
     private readonly requests$: Subject<ReceivedRequest>,
   ) {
@@ -101,7 +101,7 @@ export class Session {
   }
 
   /** Returns a function that sends replies and records. With `drop`, it ends the connection after the given byte. */
-  private replyTo(seq: Seq, drop?: Drop): Request['reply'] {
+  private replyTo(seq: Seq, drop?: Drop): CommandContext['reply'] {
     /** How many more bytes to send before the connection ends. `undefined` means the bytes of the first header. */
     let bytesLeft = typeof drop?.after === 'number' ? drop.after : undefined
     return (error, body) => {
