@@ -5,6 +5,7 @@ import { build } from 'esbuild'
 import { join } from 'node:path'
 import { ENTRIES } from './build-declarations.mjs'
 import { msgpackrInside } from './build-msgpackr.mjs'
+import { supervisorInside } from './build-supervisor.mjs'
 
 /**
  * Some functions in lib/ call `require` themselves, to load a package only when it is needed. ES modules have no
@@ -28,7 +29,7 @@ export async function buildModules(folder) {
     target: 'node20.19',
     packages: 'external',
     minifyWhitespace: true,
-    plugins: [importInsteadOfRequire, msgpackrInside],
+    plugins: [importInsteadOfRequire, msgpackrInside, supervisorInside],
   })
 }
 

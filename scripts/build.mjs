@@ -3,6 +3,7 @@
 // - ES modules, for bundlers (build-modules.mjs)
 // - one file of declarations (build-declarations.mjs)
 // `serfx/handler` is a single file, so that scripts start fast (build-handler.mjs).
+// `serfx/jobs` contains the supervisor of a job as a string (build-supervisor.mjs).
 // docs/internals/architecture.md gives the reasons.
 //
 // --check-api    fail if the public API is not the one in spec/package/api, instead of writing it there
@@ -15,7 +16,7 @@ import { bundleDeclarations } from './build-declarations.mjs'
 import { bundleHandler } from './build-handler.mjs'
 import { buildModules } from './build-modules.mjs'
 import { bundleMsgpackr } from './build-msgpackr.mjs'
-import { checkJobSupervisor } from './job-supervisor.mjs'
+import { bundleSupervisor } from './build-supervisor.mjs'
 
 const require = createRequire(import.meta.url)
 process.chdir(resolve(import.meta.dirname, '..'))
@@ -23,14 +24,14 @@ process.chdir(resolve(import.meta.dirname, '..'))
 // because API Extractor takes declarations there for those of another package.
 const folder = `.dist-${process.pid}`
 
-checkJobSupervisor()
 try {
   // API Extractor reads the comments in the declarations. In the code they would be half of the package.
   await Promise.all([
     compile('--emitDeclarationOnly'),
     compile('--declaration', 'false', '--removeComments', '--noCheck'),
   ])
-  rmSync(join(folder, 'jobs/supervisor.js')) // supervisor-program.js contains it.
+  bundleSupervisor(join(folder, 'jobs/supervisor-program.js'))
+  rmSync(join(folder, 'jobs/supervisor.js'))
   removeEmptyModules()
   await bundleHandler(join(folder, 'handler'))
   await bundleMsgpackr(join(folder, 'protocol/msgpackr.js'))

@@ -4,7 +4,7 @@ import type { Job } from './job-options'
 import type { JobState } from './job-state'
 import { bootId, startTimesOf } from './processes'
 import { createStateFile, epochSeconds, shortMessageOf } from './state-file'
-import { SUPERVISOR_PROGRAM } from './supervisor-program'
+import { supervisorProgram } from './supervisor-program'
 
 /**
  * Starts a supervisor, and then creates the state file with the supervisor's pid. The supervisor starts the command
@@ -41,7 +41,7 @@ export function startJob(job: Job): boolean {
 function startSupervisor(job: Job, id: string): { supervisor?: ChildProcess; error?: string } {
   try {
     const evaluate = 'deno' in process.versions ? 'eval' : '-e'
-    const supervisor = spawn(process.execPath, [evaluate, SUPERVISOR_PROGRAM], {
+    const supervisor = spawn(process.execPath, [evaluate, supervisorProgram()], {
       detached: true,
       stdio: 'ignore',
       // Other users can read the arguments of a process, but not its environment.

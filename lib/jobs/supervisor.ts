@@ -1,6 +1,6 @@
 /**
  * The supervisor of a job runs in its own process. It starts the command, waits until the command ends, and records
- * both in the state file. `npm run job-supervisor` bundles this file into `supervisor-program.ts`.
+ * both in the state file. `scripts/build-supervisor.mjs` bundles this file into a string.
  */
 import { spawn } from 'node:child_process'
 import { openSync } from 'node:fs'

@@ -5,11 +5,11 @@ import type { AsyncJobOptions } from 'serfx/jobs'
 
 export const FIXTURES = resolve('spec/fixtures/jobs')
 
-/** Bundles the entry into one file that plain `node` can load. Also gives its sources and what it imports. */
-export function buildEntry(folder: string): { file: string; inputs: string[]; loads: string[] } {
+/** Bundles the built entry into one file that works in any folder. Also gives what it imports. */
+export function buildEntry(folder: string): { file: string; loads: string[] } {
   const file = join(folder, 'jobs.cjs')
   const { metafile } = buildSync({
-    entryPoints: ['lib/jobs/index.ts'],
+    entryPoints: ['dist/jobs/index.js'],
     bundle: true,
     platform: 'node',
     target: 'node20',
@@ -18,7 +18,7 @@ export function buildEntry(folder: string): { file: string; inputs: string[]; lo
     metafile: true,
   })
   const imports = Object.values(metafile.outputs).flatMap((output) => output.imports)
-  return { file, inputs: Object.keys(metafile.inputs), loads: imports.map((found) => found.path) }
+  return { file, loads: imports.map((found) => found.path) }
 }
 
 /** Runs steps of a job in a separate process and waits for its end. Gives what each step returned. */
