@@ -12,6 +12,7 @@ const config: Config = {
   globalTeardown: '<rootDir>/spec/support/run/build-teardown.ts',
   setupFilesAfterEnv: ['<rootDir>/spec/support/run/list-lengths.ts'],
   testMatch: ['<rootDir>/spec/**/*.spec.ts'],
+  testSequencer: '<rootDir>/spec/support/hosts/hosts-first.cjs',
   // `npm test` checks the types before it runs jest, so each file is only translated (`isolatedModules`).
   transform: { '\\.ts$': ['ts-jest', { tsconfig: 'tsconfig.json', diagnostics: { ignoreCodes: [151002] } }] },
   moduleNameMapper: {

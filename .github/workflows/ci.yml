@@ -17,7 +17,10 @@ jobs:
     name: Node ${{ matrix.node }}
     runs-on: ubuntu-latest
     # The image has the agent that the specs run against, as Debian packages it.
-    container: node:${{ matrix.node }}-bookworm
+    container:
+      image: node:${{ matrix.node }}-bookworm
+      # The specs in spec/hosts make namespaces, which Docker forbids by default.
+      options: --privileged
     timeout-minutes: 30
     strategy:
       fail-fast: false
@@ -25,6 +28,4 @@ jobs:
         node: [20, 22, 24]
     steps:
       - uses: actions/checkout@v4
-      # `npm test` leaves out what needs a program that is missing. Here none may be.
-      - run: scripts/setup
       - run: .ci/run

@@ -1,0 +1,34 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pages } from '../run/snippets'
+import type { Host } from './host'
+
+const root = join(__dirname, '../../..')
+
+/** For each piece of the manual that runs on hosts, a text that only this piece contains, on whichever page it is. */
+const MARKS = {
+  'follow.mjs': '.subscribe(({ member }) => console.log(member.name, member.status))',
+  'answer.mjs': "stream('query:kernel')",
+  'ask.mjs': ".query('kernel'",
+  'upcase.mjs': '// upcase.mjs',
+  'backup.mjs': '// backup.mjs',
+  'serf.json': '"keyring_file":',
+}
+
+/** The code block of the README or the manual with this name. */
+export function fromManual(name: keyof typeof MARKS): string {
+  const found = pages(root)
+    .flatMap((page) => [...readFileSync(join(root, page), 'utf8').matchAll(/^```.*\n([\s\S]*?)^```$/gm)])
+    .map(([, code = '']) => code)
+    .filter((code) => code.includes(MARKS[name]))
+  const [code] = found
+  if (code === undefined || found.length > 1)
+    throw new Error(
+      `${name}: ${found.length} code blocks contain ${MARKS[name]}. Correct the mark in ${__filename}`,
+    )
+  return code
+}
+
+/** Moves the absolute paths in a text of the manual into the folder of a host. */
+export const withPathsOf = ({ folder }: Host, text: string): string =>
+  text.replace(/\/(?:etc|opt|var)\//g, (path) => folder + path)
