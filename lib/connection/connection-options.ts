@@ -27,8 +27,8 @@ export interface ConnectionOptions {
    */
   maxFrameBytes?: number | undefined
   /**
-   * Makes the socket, for a TLS or SSH tunnel, a Unix socket or a test double. Default: TCP with keepalive and
-   * `noDelay`.
+   * Makes the socket, for a TLS or SSH tunnel, a Unix socket or a test double. It gets TCP keep-alive if it has the
+   * method `setKeepAlive`. Default: TCP with keep-alive and `noDelay`.
    */
   socket?: ((address: Address) => Duplex) | undefined
 }

@@ -53,12 +53,14 @@ const unref = (socket: Duplex & Partial<Pick<Socket, 'unref'>>): void => void so
 
 /** The socket that the option `socket` returns. */
 function userSocket({ address, socket: make }: ResolvedOptions, received: (chunk: Buffer) => void): Duplex {
-  const socket: Partial<Duplex> | undefined = make?.(address)
+  const socket: Partial<Duplex & Pick<Socket, 'setKeepAlive'>> | undefined = make?.(address)
   if (typeof socket?.on !== 'function') {
     throw new TypeError(`the option socket must return a Duplex, not ${shown(socket)}`)
   }
   if (!socket.writable)
     throw new Error('the option socket returned a socket that has ended: make a new one for each connection')
+  // A TLS socket passes this on to its TCP socket, also while it connects. Source: Node, net.js, `setKeepAlive`.
+  socket.setKeepAlive?.(true, KEEPALIVE_DELAY)
   return socket.on('data', received)
 }
 

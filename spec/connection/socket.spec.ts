@@ -38,6 +38,14 @@ describe('a TCP socket', () => {
     jest.restoreAllMocks()
   })
 
+  it('has keepalive also if it is from the option socket', async () => {
+    const socket = createConnection(options())
+    const keepAlive = jest.spyOn(socket, 'setKeepAlive')
+    using connection = await valueOf(connect({ ...options(), socket: () => socket }))
+    expect(keepAlive).toHaveBeenCalledWith(true, 5_000)
+    expect(connection.closed).toBe(false)
+  })
+
   it('errors with what to do when nobody listens there', async () => {
     const port = await freePort()
     const error = await failureOf(connect({ port, host: '127.0.0.1', authKey: '' }))
