@@ -53,7 +53,7 @@ const unref = (socket: Duplex & Partial<Pick<Socket, 'unref'>>): void => void so
 
 /** The socket that the option `socket` returns. */
 function userSocket({ address, socket: make }: ResolvedOptions, received: (chunk: Buffer) => void): Duplex {
-  const socket: Partial<Duplex & Pick<Socket, 'setKeepAlive'>> | undefined = make?.(address)
+  const socket: (Partial<Duplex> & Partial<Pick<Socket, 'setKeepAlive'>>) | undefined = make?.(address)
   if (typeof socket?.on !== 'function') {
     throw new TypeError(`the option socket must return a Duplex, not ${shown(socket)}`)
   }
