@@ -27,8 +27,8 @@ export interface AsyncJobOptions {
   stdout?: string | undefined
   /** A file to which the error output is appended. It may be the same file as `stdout`. Default: `/dev/null`. */
   stderr?: string | undefined
-  /** Environment variables of the command, in addition to those of the handler. */
-  environment?: Record<string, string> | undefined
+  /** Environment variables to add to those of the handler. A value of `undefined` changes nothing. */
+  environment?: Record<string, string | undefined> | undefined
   /** The command's working directory. Default: that of the handler, or `/` if somebody has removed the directory. */
   cwd?: string | undefined
   /**
@@ -74,7 +74,7 @@ export function resolveJob(options: AsyncJobOptions) {
     stateFile,
     stdout,
     stderr,
-    environment: checkDictionary(given.environment, 'AsyncJob: environment'),
+    environment: checkEnvironment(given.environment),
     cwd: given.cwd === undefined ? undefined : absolute(given.cwd, 'cwd'),
     timeout: checkMilliseconds(given.timeout, 0, 'AsyncJob: timeout'),
     forceKillAfterDelay: checkMilliseconds(given.forceKillAfterDelay, 0, 'AsyncJob: forceKillAfterDelay'),
@@ -86,6 +86,12 @@ const absolute = (path: string, option: string) => resolve(checkNonEmpty(path, `
 function checkName(name: string): string {
   if (Buffer.byteLength(checkNonEmpty(name, 'AsyncJob: name')) <= MAX_NAME_BYTES) return name
   throw new RangeError(`AsyncJob: name must have at most ${MAX_NAME_BYTES} bytes`)
+}
+
+/** `process.env` is not a plain object, and neither are the settings of some libraries. So this checks a copy. */
+function checkEnvironment(environment: object): Record<string, string> {
+  const hasVariables = Object.prototype.toString.call(environment) === '[object Object]' // Not a Map or an array.
+  return checkDictionary(hasVariables ? { ...environment } : environment, 'AsyncJob: environment')
 }
 
 function argvOf(command: AsyncJobOptions['command']): [string, ...string[]] {

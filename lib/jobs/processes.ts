@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import type { JobState } from './job-state'
+import { INPUT_PREFIX } from './supervisor-input'
 
 /** A process that has not ended. */
 export interface Process {
@@ -26,9 +27,9 @@ export function startTimesOf({ ppid = 0, pid = 0, started }: JobState): string {
 }
 
 /**
- * The living processes of a job: those in the session of its command, those that an earlier call has found, and the
- * descendants of both. So they are found even if the command has ended, or if its children have left its process group,
- * as programs under `timeout`, `setsid` and `set -m` do.
+ * The running processes of a job: those in the session of its command, those that an earlier call found, and the
+ * descendants of both. This finds them even if the command has ended, or if they have left its process group, as
+ * programs under `timeout`, `setsid` and `set -m` do. Other jobs that this one has started are left out.
  */
 export function processesOf(commandPid: number, earlier: readonly Process[] = []): Process[] {
   if (!isOrdinaryPid(commandPid)) return []
@@ -36,8 +37,17 @@ export function processesOf(commandPid: number, earlier: readonly Process[] = []
   const isKnown = ({ pid, start }: Process) => earlier.some((old) => old.pid === pid && old.start === start)
   const found = all.filter((one) => one.session === commandPid || isKnown(one))
   // The loop also visits the processes that it adds.
-  for (const { pid } of found) found.push(...all.filter((one) => one.parent === pid && !found.includes(one)))
+  for (const { pid } of found)
+    found.push(...all.filter((one) => one.parent === pid && !found.includes(one) && !isSupervisor(one)))
   return found
+}
+
+function isSupervisor({ pid }: Process): boolean {
+  try {
+    return readFileSync(`/proc/${pid}/environ`, 'latin1').includes(`\0${INPUT_PREFIX}0=`)
+  } catch {
+    return false // It has ended or belongs to another user, or there is no /proc.
+  }
 }
 
 /** For `kill`, 0 and negative numbers mean process groups. 1 is the pid of init. */

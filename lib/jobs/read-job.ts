@@ -20,8 +20,8 @@ function whyLost(record: JobRecord): string | undefined {
   if (isOfThisBoot(record.state) && (isSupervised(record) || isCommandAlive(record))) return undefined
   return status === 'running'
     ? 'exit status unknown: the supervisor ended before the command, or the machine was rebooted'
-    : 'the command was not started, because its supervisor ended at once: check NODE_OPTIONS, the free memory and ' +
-        'the limit of processes (ulimit -u), then reap and start the job again'
+    : 'the command was not started, because its supervisor ended at once: check the free memory and the limit of ' +
+        'processes (ulimit -u), then reap the job and start it again'
 }
 
 function isOfThisBoot({ boot, time = 0 }: JobState): boolean {

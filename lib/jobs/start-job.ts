@@ -1,10 +1,10 @@
-import { spawn, type ChildProcess } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { existsSync, statSync } from 'node:fs'
 import type { Job } from './job-options'
 import type { JobState } from './job-state'
 import { bootId, startTimesOf } from './processes'
+import { spawnSupervisor } from './spawn-supervisor'
 import { createStateFile, epochSeconds, shortMessageOf } from './state-file'
-import { supervisorProgram } from './supervisor-program'
 
 /**
  * Starts a supervisor, and then creates the state file with the supervisor's pid. The supervisor starts the command
@@ -40,17 +40,7 @@ export function startJob(job: Job): boolean {
 
 function startSupervisor(job: Job, id: string): { supervisor?: ChildProcess; error?: string } {
   try {
-    const evaluate = 'deno' in process.versions ? 'eval' : '-e'
-    const supervisor = spawn(process.execPath, [evaluate, supervisorProgram()], {
-      detached: true,
-      stdio: 'ignore',
-      // Other users can read the arguments of a process, but not its environment.
-      env: { ...process.env, SERFX_JOB: JSON.stringify(job), SERFX_JOB_ID: id },
-    })
-    supervisor.unref()
-    supervisor.on('error', () => undefined) // Without a listener, an error would end this process.
-    if (supervisor.pid !== undefined) return { supervisor }
-    return { error: 'the system could not start another process: check the free memory and `ulimit -u`' }
+    return { supervisor: spawnSupervisor(job, id) }
   } catch (error) {
     return { error: shortMessageOf(error) }
   }

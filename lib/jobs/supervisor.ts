@@ -3,15 +3,20 @@
  * both in the state file. `scripts/build-supervisor.mjs` bundles this file into a string.
  */
 import { spawn } from 'node:child_process'
-import { openSync } from 'node:fs'
+import { existsSync, openSync, statSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Job } from './job-options'
 import type { JobState } from './job-state'
 import { processesOf, signalGroups, startTimesOf, type Process } from './processes'
 import { epochSeconds, readRecord, replaceStateFile, shortMessageOf, type JobRecord } from './state-file'
+import { unpackJob } from './supervisor-input'
 
-const job = JSON.parse(process.env['SERFX_JOB'] ?? '') as Job
-delete process.env['SERFX_JOB']
+/**
+ * Tools send these signals to all processes of a service: systemd when it stops one, nodemon (SIGUSR2) when it restarts
+ * one. The supervisor ignores them, so that it can record how the command reacts. SIGUSR1 would start Node's debugger.
+ */
+const IGNORED_SIGNALS = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGABRT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2']
+
+const job = unpackJob(process.env)
 
 let isStopping = false
 /** What the last call of `findRemaining` has found. */
@@ -19,9 +24,7 @@ let remaining: Process[] = []
 
 async function main(): Promise<void> {
   process.title = `serfx job ${job.name ?? job.command[0]}`
-  // The supervisor must run until it has recorded how the command ends, so it ignores these signals. systemd sends them
-  // to all processes of a service, and `pkill -HUP serf` also finds `serfx job`.
-  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => undefined)
+  for (const signal of IGNORED_SIGNALS) process.on(signal, () => undefined)
 
   const state = await waitForState()
   const isOurs = state.ppid === process.pid // `ppid` is the pid of a job's supervisor.
@@ -30,7 +33,7 @@ async function main(): Promise<void> {
   const [program, ...args] = job.command
   const command = spawn(program, args, {
     detached: true,
-    env: { ...process.env, ...job.environment },
+    env: job.environment,
     stdio: ['ignore', openOutput(job.stdout), openOutput(job.stderr)],
   })
   command.on('error', fail)
@@ -74,9 +77,10 @@ function enterFolder(): void {
   }
 }
 
-/** Opens the file for reading, too. Otherwise, opening a named pipe would wait until somebody reads from it. */
 function openOutput(path: string | undefined): number | 'ignore' {
-  return path === undefined ? 'ignore' : openSync(path, 'a+')
+  if (path === undefined) return 'ignore'
+  // Opening a named pipe only for writing would wait until somebody reads from it.
+  return openSync(path, existsSync(path) && statSync(path).isFIFO() ? 'a+' : 'a')
 }
 
 function stop(pid: number): void {

@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import type { AsyncJobOptions } from 'serfx/jobs'
+import { AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
 import { becomes, ended, JobFolder, runs } from '../support/run/job-folder'
 
@@ -56,6 +56,44 @@ describe('what the command of a job gets', () => {
     }
   })
 
+  it('all of `environment: process.env`, but its own mark', async () => {
+    process.env['SERFX_JOB_ID'] = 'of another job'
+    const options = folder.options({ command: 'echo "$PATH $SERFX_JOB_ID"', stdout: folder.at('out') })
+    const job = new AsyncJob({ ...options, environment: process.env })
+    delete process.env['SERFX_JOB_ID']
+    job.start()
+    await ended(job)
+    const { id } = JSON.parse(folder.read('state.json')) as { id: string }
+    expect(folder.read('out')).toBe(`${process.env['PATH']} ${id}\n`)
+  })
+
+  it('arguments and variables of more than 128 KiB together', async () => {
+    const text = 'x🦀'.repeat(20_000)
+    const { args, env } = await report([text, text], { environment: { A: text, B: text } })
+    expect([...args, env['A'], env['B']].map((got) => got === text)).toEqual([true, true, true, true])
+  })
+
+  it("the handler's NODE_OPTIONS, which load nothing into its supervisor", async () => {
+    const preload = `require('node:fs').appendFileSync(${JSON.stringify(folder.at('loaded'))}, process.pid + ' ')`
+    writeFileSync(folder.at('preload.cjs'), preload)
+    const options = folder.options({ command: [process.execPath, '-e', ''] })
+    const args = [`${FIXTURES}/steps.cjs`, buildEntry(folder.path).file, JSON.stringify(options), 'start']
+    const env = { ...process.env, NODE_OPTIONS: `--require ${folder.at('preload.cjs')}` }
+    const handler = spawnSync(process.execPath, args, { env })
+    const command = await ended(folder.job(options))
+    expect(folder.read('loaded')).toBe(`${handler.pid} ${command.pid} `)
+  })
+
+  it('no file that was open in the handler, such as the lock of flock', async () => {
+    const options = folder.options({ command: ['sleep', '300'] })
+    const steps = [`${FIXTURES}/steps.cjs`, buildEntry(folder.path).file, JSON.stringify(options), 'start']
+    const script = '( flock 200; flock 201; "$@" ) 200>one 201>two'
+    execFileSync('bash', ['-c', script, 'bash', process.execPath, ...steps], { cwd: folder.path })
+    await runs(folder.job(options))
+    const tryLock = (lock: string) => spawnSync('flock', ['--nonblock', folder.at(lock), 'true']).status
+    expect([tryLock('one'), tryLock('two')]).toEqual([0, 0])
+  })
+
   it('a PATH of its own, which its supervisor does not depend on', async () => {
     mkdirSync(folder.at('bin'))
     symlinkSync(process.execPath, folder.at('bin/my-node'))
@@ -83,6 +121,13 @@ describe('what the command of a job gets', () => {
     job.start()
     await becomes(job, 'finished')
     expect(folder.read('log')).toBe('before\n/bin/sh: 42\nerr\n')
+  })
+
+  it('its log file only for writing, because it may not be allowed to read it', async () => {
+    const job = folder.job({ command: ['grep', 'flags', '/proc/self/fdinfo/1'], stdout: folder.at('out') })
+    job.start()
+    await ended(job)
+    expect(folder.read('out')).toMatch(/1\n$/) // The last octal digit is O_WRONLY.
   })
 
   it('a named pipe, which needs a reader only when it is full', async () => {

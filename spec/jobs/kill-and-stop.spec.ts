@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { jobControl, type AsyncJobOptions } from 'serfx/jobs'
-import { buildEntry, elsewhere, FIXTURES } from '../support/run/jobs-entry'
+import { buildEntry, elsewhere } from '../support/run/jobs-entry'
 import { ended, JobFolder, runs } from '../support/run/job-folder'
 import { isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
@@ -25,10 +25,14 @@ describe('kill', () => {
     expect(folder.read('out')).toBe('')
   })
 
-  it('does not end a job that the job has started', async () => {
+  it.each([
+    ['has ended', ''],
+    ['still runs', 'setInterval(() => {}, 1000)'],
+  ])('does not end a job that the job has started, by a program that %s', async (_state, afterwards) => {
     const inner = folder.options({ command: ['sleep', '300'], state: folder.at('inner.json') })
-    const steps = [`${FIXTURES}/steps.cjs`, buildEntry(folder.path).file, JSON.stringify(inner), 'start']
-    const command = ['bash', '-c', '"$@"; sleep 300', 'outer', process.execPath, ...steps] as const
+    const script = `new (require(process.argv[1]).AsyncJob)(${JSON.stringify(inner)}).start(); ${afterwards}`
+    const starter = [process.execPath, '-e', script, buildEntry(folder.path).file]
+    const command = ['bash', '-c', '"$@"; sleep 300', 'outer', ...starter]
     const outer = folder.job({ command })
     outer.start()
     const started = folder.job(inner)

@@ -1,6 +1,8 @@
+import { execFileSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { AsyncJob } from 'serfx/jobs'
 import { ended, JobFolder } from '../support/run/job-folder'
+import { buildEntry } from '../support/run/jobs-entry'
 
 const make = (options: object) => new AsyncJob({ command: 'true', state: '/tmp/state', ...options })
 
@@ -21,10 +23,22 @@ it.each([
   ['a timeout that is no number', { timeout: '10' }],
   ['a delay that is no number', { forceKillAfterDelay: false }],
   ['a variable that is no string', { environment: { A: 1 } }],
-  ['an environment that is none', { environment: ['A=1'] }],
+  ['an environment that is an array', { environment: ['A=1'] }],
+  ['an environment that is a Map', { environment: new Map([['A', '1']]) }],
 ])('refuses %s', (_what, options) => {
   expect(() => make(options)).toThrow(TypeError)
   expect(() => make(options)).toThrow(/AsyncJob: /)
+})
+
+it('takes the real process.env as environment, which jest replaces with a copy', async () => {
+  await using folder = new JobFolder()
+  const script = `
+    const { AsyncJob } = require(process.argv[1])
+    console.log(new AsyncJob({ command: 'true', state: 'state', environment: process.env }).stateInfo())`
+  const args = ['-e', script, buildEntry(folder.path).file]
+  expect(execFileSync(process.execPath, args, { cwd: folder.path, encoding: 'utf8' })).toBe(
+    '{"status":"absent"}\n',
+  )
 })
 
 it('refuses a name of more than 128 bytes', () => {

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import { join } from 'node:path'
 import { processesOf } from '../../lib/jobs/processes'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
-import { becomes, ended, JobFolder, runs } from '../support/run/job-folder'
+import { becomes, ended, JobFolder, runs, withRuntime } from '../support/run/job-folder'
 import { endProcess, isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
 
@@ -40,10 +40,19 @@ describe('the end of the command is recorded', () => {
     job.start()
     const { pid, ppid } = await runs(job)
     await until('its trap is set', () => folder.read('out') === 'up\n')
-    endProcess(ppid, 'SIGHUP') // As from `pkill -HUP serf`.
     for (const process of [ppid, pid]) endProcess(process, 'SIGTERM')
     expect(await ended(job)).toMatchObject({ status: 'finished', exitstatus: 4 })
   })
+
+  it.each(['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGABRT', 'SIGUSR2'] as const)(
+    'when a tool such as nodemon sends %s to the supervisor too',
+    async (signal) => {
+      const { job, open } = gatedJob()
+      endProcess((await runs(job)).ppid, signal)
+      open()
+      expect(await ended(job)).toMatchObject({ status: 'finished', exitstatus: 3 })
+    },
+  )
 
   it('when somebody has formatted the state file anew', async () => {
     const { job, open } = gatedJob()
@@ -110,14 +119,9 @@ describe('a job is lost', () => {
   })
 
   it('at once when its supervisor cannot run', async () => {
-    const before = process.env['NODE_OPTIONS']
-    process.env['NODE_OPTIONS'] = '--no-such-option'
     const job = folder.job({ command: 'true' })
-    const answer = job.start()
-    if (before === undefined) delete process.env['NODE_OPTIONS']
-    else process.env['NODE_OPTIONS'] = before
-    expect(answer).toBe('success')
-    const error = expect.stringContaining('check NODE_OPTIONS')
+    expect(withRuntime('/bin/false', () => job.start())).toBe('success')
+    const error = expect.stringContaining('its supervisor ended at once')
     expect(await ended(job)).toMatchObject({ status: 'lost', error })
     expect([job.reap(), job.start()]).toEqual(['success', 'success'])
     expect(await ended(job)).toMatchObject({ status: 'finished' })

@@ -1,7 +1,7 @@
 import fs, { chmodSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { SerfError } from 'serfx'
 import type { AsyncJobOptions } from 'serfx/jobs'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, withRuntime } from '../support/run/job-folder'
 import { until } from '../support/time/until'
 
 let folder: JobFolder
@@ -84,6 +84,7 @@ describe('a job is failed, and says why,', () => {
       { stdout: '@/loop' },
       "ELOOP: too many symbolic links encountered, open '@/loop'",
     ],
+    ['if an argument is too long', { command: ['true', 'x'.repeat(200_000)] }, 'spawn E2BIG'],
     ['if stderr is a folder', { stderr: '@' }, 'EISDIR: illegal operation on a directory, open'],
   ])('%s', async (_when, options, error) => {
     writeFileSync(folder.at('plain'), 'text')
@@ -99,11 +100,39 @@ describe('a job is failed, and says why,', () => {
   })
 
   it('at once if the command is longer than the system allows', () => {
-    const job = folder.job({ command: ['true', 'x'.repeat(200_000)] })
+    const job = folder.job({ command: ['true', 'x'.repeat(7_000_000)] })
     expect(job.start()).toBe('failed')
     expect(job.state()).toMatchObject({ status: 'failed', error: 'spawn E2BIG' })
     expect(job.reap()).toBe('success')
     expect(readdirSync(folder.path)).toEqual([])
+  })
+})
+
+describe('the supervisor runs under the node of PATH', () => {
+  it('if an upgrade has removed the runtime of this program', async () => {
+    const job = folder.job({ command: 'exit 3' })
+    expect(withRuntime(folder.at('removed'), () => job.start())).toBe('success')
+    expect(await ended(job)).toMatchObject({ exitstatus: 3 })
+  })
+
+  it('if this program is a single executable', async () => {
+    const job = folder.job({ command: 'exit 3' })
+    Object.assign(globalThis, { Bun: { main: '/$bunfs/root/handler' } }) // As after `bun build --compile`.
+    const result = withRuntime('/bin/false', () => job.start())
+    Reflect.deleteProperty(globalThis, 'Bun')
+    expect([result, await ended(job)]).toMatchObject(['success', { exitstatus: 3 }])
+  })
+
+  it('and the job is failed if there is none', () => {
+    const job = folder.job({ command: 'true' })
+    const result = withRuntime(folder.at('removed'), () => {
+      const env = jest.replaceProperty(process, 'env', { PATH: folder.path })
+      const started = job.start()
+      env.restore()
+      return started
+    })
+    const error = expect.stringContaining('a job needs node, which could not be started')
+    expect([result, job.state()]).toMatchObject(['failed', { status: 'failed', error }])
   })
 })
 

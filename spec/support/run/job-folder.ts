@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { AsyncJob, type JobState } from 'serfx/jobs'
 import type { AsyncJobOptions } from 'serfx/jobs'
+import { supervisorProgram } from '../../../lib/jobs/supervisor-program'
 import { until } from '../time/until'
 import { endProcess, environmentOf, processStatus } from './processes'
 
@@ -81,4 +82,15 @@ export async function runs(job: AsyncJob): Promise<JobState & { pid: number; ppi
 
 export function ended(job: AsyncJob): Promise<JobState> {
   return becomes(job, 'finished', 'failed', 'lost')
+}
+
+/** Calls `start` as if this program ran under another runtime. */
+export function withRuntime<T>(path: string, start: () => T): T {
+  supervisorProgram() // Its first call needs the real runtime.
+  const execPath = jest.replaceProperty(process, 'execPath', path)
+  try {
+    return start()
+  } finally {
+    execPath.restore()
+  }
 }
