@@ -194,13 +194,17 @@ export class TestAgent {
     payload?: Payload,
     options: { timeout?: number | undefined } = {},
   ): Promise<CapturedAnswer | undefined> {
-    const defaults = { timeout: this.node.options.queryTimeout }
-    const { timeout } = withDefaults(options, defaults, 'the options of query')
+    const { queryTimeout, querySizeLimit } = this.node.options
+    const { timeout } = withDefaults(options, { timeout: queryTimeout }, 'the options of query')
     checkInteger(timeout, 0, MAX_TIMEOUT, 'timeout')
-    const bytes = payloadBytes(payload)
-    const refusal = queryRefusal(this.node.options, checkString(name, 'the name of a query'), bytes)
+    const message = this.node.nextQuery({
+      name: checkString(name, 'the name of a query'),
+      payload: payloadBytes(payload),
+      timeout: (options.timeout ?? 0) * 1e6,
+    })
+    const refusal = queryRefusal(message, querySizeLimit)
     if (refusal !== undefined) throw new RangeError(refusal)
-    return this.node.ask(name, bytes, timeout)
+    return this.node.ask(message, timeout)
   }
 
   /**

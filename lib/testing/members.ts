@@ -57,22 +57,29 @@ export function withPort(address: string): string {
   return /:\d+$/.test(host) ? host : `${host}:${GOSSIP_PORT}`
 }
 
-/** Changes our field names into Serf's, which begin with a capital letter. */
-export function withSerfNames(fields: object): { [name: string]: WireValue } {
-  const entries = Object.entries(fields) as [string, WireValue][]
-  return Object.fromEntries(
-    entries.map(([name, value]) => [name.charAt(0).toUpperCase() + name.slice(1), value]),
-  )
-}
-
 /** A member as an agent sends it. */
 export function wireMember(member: Member): WireValue {
-  return { ...withSerfNames(member), Addr: addressBytes(member.addr) }
+  return {
+    Addr: addressBytes(member.addr),
+    DelegateCur: member.delegateCur,
+    DelegateMax: member.delegateMax,
+    DelegateMin: member.delegateMin,
+    Name: member.name,
+    Port: member.port,
+    ProtocolCur: member.protocolCur,
+    ProtocolMax: member.protocolMax,
+    ProtocolMin: member.protocolMin,
+    Status: member.status,
+    Tags: member.tags,
+  }
 }
 
-/** An IP address as 4 or 16 bytes. */
+/** With the default `bind`, an agent sends an IPv4 address in 16 bytes, which begin with these. */
+const IPV4_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff]
+
+/** An IP address as 16 bytes. Source: memberlist, net_transport.go, `FinalAdvertiseAddr`. */
 function addressBytes(address: string): Buffer {
-  if (isIPv4(address)) return Buffer.from(address.split('.').map(Number))
+  if (isIPv4(address)) return Buffer.from([...IPV4_PREFIX, ...address.split('.').map(Number)])
   // `URL` writes every IPv6 address as groups of hex digits, even one that ends like an IPv4 address.
   const { hostname } = new URL(`http://[${address.replace(/%.*/, '')}]`)
   const [start = [], end = []] = hostname

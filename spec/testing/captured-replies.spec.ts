@@ -1,18 +1,13 @@
 import { TestAgent } from 'serfx/testing'
 import { unpack } from '../support/wire/unpack'
 import { WireConnection } from '../support/wire/wire-connection'
-import { gossipPorts, wireFixtures } from '../support/wire/wire-fixtures'
-import { AGENTS, type AgentKind } from '../support/wire/wire-scenes'
+import { wireFixtures } from '../support/wire/wire-fixtures'
+import { AGENTS, type AgentKind, GOSSIP } from '../support/wire/wire-scenes'
 
 /** These replies differ from run to run, so only the names and the types of their fields are compared. */
 const ONLY_IN_SHAPE = new Set(['stats', 'monitor'])
-/** Requests that serfx never sends, and a text about a size of which Serf has two. */
-const DIFFERENT = new Set([
-  'auth-required-with-body',
-  'members-with-body',
-  'stream-same-seq',
-  'event-too-large-encoded',
-])
+/** A real agent takes the body of these requests for another header. serfx never sends them. */
+const DIFFERENT = new Set(['auth-required-with-body', 'members-with-body'])
 
 /** What was sent under each seq, because replies of different seqs overtake each other. */
 function bySeq(objects: readonly Buffer[]): Record<string, unknown[]> {
@@ -23,9 +18,15 @@ function bySeq(objects: readonly Buffer[]): Record<string, unknown[]> {
     if (value.Seq !== undefined && value.Error !== undefined) seq = String(value.Seq)
     // It counts what has happened before, and Serf counts more.
     if (value.LTime !== undefined) value.LTime = 0
-    ;(sorted[seq] ??= []).push(value)
+    ;(sorted[seq] ??= []).push(inOrder(value))
   }
   return sorted
+}
+
+/** Turns maps into lists of their entries, so that the order of the fields counts too. */
+function inOrder(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return value
+  return Object.entries(value).map(([key, entry]) => [key, inOrder(entry)])
 }
 
 function shapeOf(value: unknown): unknown {
@@ -44,7 +45,7 @@ describe.each(Object.keys(AGENTS) as AgentKind[])(
 
     beforeAll(async () => {
       const options = AGENTS[kind]
-      const own = { name: options.name, addr: '127.0.0.1', port: gossipPorts[kind] }
+      const own = { name: options.name, ...GOSSIP }
       agent = await TestAgent.start({ ...options, members: [own] })
     })
     afterAll(() => agent.stop())

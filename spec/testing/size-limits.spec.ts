@@ -1,57 +1,115 @@
-import type { Connection } from 'serfx'
-import { TestAgent } from 'serfx/testing'
+import { firstValueFrom, type Observable, Subscription } from 'rxjs'
+import { type Connection, type QueryOptions, RpcError } from 'serfx'
+import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
 import { opened } from '../support/agents/opened'
-import { SerfAgent } from '../support/agents/serf-agent'
-import { refusalOf } from '../support/observe/failure'
 import { listening, observe } from '../support/observe/recording'
-import { valueOf, valuesOf } from '../support/observe/values'
+import { valueOf } from '../support/observe/values'
 
-describe.each([
-  [
-    'a serf agent with size limits of its own',
-    () => {
-      const limits = {
-        user_event_size_limit: 2048,
-        query_size_limit: 4096,
-        query_response_size_limit: 8192,
-      }
-      return SerfAgent.start({ config: limits })
-    },
-  ],
-  [
-    'a TestAgent with the same limits',
-    () => TestAgent.start({ userEventSizeLimit: 2048, querySizeLimit: 4096, queryResponseSizeLimit: 8192 }),
-  ],
-])('%s', (_, start) => {
-  let agent: SerfAgent | TestAgent
-  let connection: Connection
+const AWS = 'ip-10-0-12-34.eu-central-1.compute.internal'
+const GOOGLE = 'gke-production-default-pool-8f3a91c2-x7kq.europe-west3-a.c.shop-123456.internal'
 
-  beforeAll(async () => {
-    agent = await start()
-    connection = await opened(agent)
+/** Finds the largest size that is accepted, by bisection. */
+async function largest(isAccepted: (size: number) => Promise<boolean>): Promise<number> {
+  let [fits, tooLarge] = [0, 1024]
+  while (tooLarge - fits > 1) {
+    const size = (fits + tooLarge) >> 1
+    if (await isAccepted(size)) fits = size
+    else tooLarge = size
+  }
+  return fits
+}
+
+function isSizeError(error: unknown): boolean {
+  if (error instanceof RpcError && error.message.includes(' exceeds ')) return true
+  throw error
+}
+
+const succeeds = (command$: Observable<void>): Promise<boolean> =>
+  firstValueFrom(command$).then(
+    () => true,
+    (error: unknown) => !isSizeError(error),
+  )
+
+describe.each(agentKinds)('the size limits of a $kind', ({ kind, startCluster }) => {
+  /** The real agents of the specs are bound to 127.0.0.1, and their queries have this address in 4 bytes, not 16. */
+  const shorterAddress = kind === 'serf agent' ? 12 : 0
+
+  describe.each([
+    { name: 'web-1', query: 897, response: 978, relayed: 917 },
+    { name: AWS, query: 857, response: 938, relayed: 837 },
+    { name: GOOGLE, query: 821, response: 902, relayed: 765 },
+  ])('with the name $name', ({ name, ...room }) => {
+    let agents: readonly Agent[]
+    let connection: Connection
+    let queries: Subscription
+
+    // A new cluster for each spec, because the size of a Lamport counter grows with its value.
+    beforeEach(async () => {
+      const cluster = await startCluster({ name }, { name: 'db-1' })
+      agents = cluster
+      connection = await opened(cluster[0])
+      queries = new Subscription()
+    })
+    afterEach(async () => {
+      queries.unsubscribe()
+      connection.close()
+      await stopAll(...agents)
+    })
+
+    const roomInQuery = (options: QueryOptions) =>
+      largest(async (size) => {
+        using answers = observe(connection.query('load', 'x'.repeat(size), options))
+        await valueOf(connection.stats()) // The agent replies in order, so it has accepted or refused the query.
+        return answers.error === undefined || !isSizeError(answers.error)
+      })
+
+    it('leave room in a query for what its sender, filters and timeout do not need', async () => {
+      const whole = room.query + shorterAddress
+      expect(await roomInQuery({})).toBe(whole)
+      expect(await roomInQuery({ timeout: 5_000, requestAck: true, relayFactor: 200 })).toBe(whole - 5)
+      expect(await roomInQuery({ filterNodes: [AWS, GOOGLE, 'db-1'] })).toBe(whole - 138)
+      expect(await roomInQuery({ filterTags: { role: 'web', host: AWS } })).toBe(whole - 86)
+    })
+
+    it('leave room in a response for what the name of the node and the relay do not need', async () => {
+      using received = await listening(connection, connection.stream('query'))
+      const roomInResponse = (relayFactor: number) =>
+        largest(async (size) => {
+          const text = `${relayFactor} ${size}`
+          queries.add(connection.query('load', text, { relayFactor, timeout: 50_000 }).subscribe())
+          const query = await received.find('the query', (candidate) => candidate.text === text)
+          return succeeds(query.respond('x'.repeat(size)))
+        })
+      expect(await roomInResponse(0)).toBe(room.response)
+      expect(await roomInResponse(1)).toBe(room.relayed + shorterAddress)
+      expect(await roomInResponse(2)).toBe(room.response) // Two nodes are too few for two relays.
+    })
+
+    it('deliver a response that is too large to be relayed, and no second one', async () => {
+      using received = await listening(connection, connection.stream('query'))
+      using answers = observe(connection.query('load', '', { relayFactor: 1, timeout: 3_000 }))
+      const query = await received.find('the query')
+      const long = 'x'.repeat(room.response)
+      await expect(valueOf(query.respond(long))).rejects.toThrow(
+        'relayed response exceeds limit of 1024 bytes',
+      )
+      await answers.find('the answer')
+      await valueOf(query.respond('short'))
+      expect((await answers.ends()).values).toMatchObject([{ from: name, text: long }])
+    })
   })
-  afterAll(async () => {
-    connection.close()
-    await agent.stop()
-  })
 
-  it('accepts events up to its limit', async () => {
-    using events = await listening(connection, connection.stream('user'))
-    await valueOf(connection.event('big', 'x'.repeat(1900), { coalesce: false }))
-    expect((await events.find('the event')).payload).toHaveLength(1900)
-    const refusal = await refusalOf(agent, connection.event('big', 'x'.repeat(2048)))
-    expect(refusal.message).toContain('exceeds configured limit of 2048 bytes')
-  })
-
-  it('accepts queries and answers up to its limits', async () => {
-    using queries = await listening(connection, connection.stream('query'))
-    using answers = observe(connection.query('big', 'x'.repeat(3900), { timeout: 60_000 }))
-    const query = await queries.find('the query')
-    const refusal = await refusalOf(agent, query.respond('x'.repeat(8192)))
-    expect(refusal.message).toContain('response exceeds limit of 8192 bytes')
-    expect(await valuesOf(query.respond('x'.repeat(8000)))).toEqual([undefined])
-    expect((await answers.find('the answer')).payload).toHaveLength(8000)
-    const tooBig = await refusalOf(agent, connection.query('big', 'x'.repeat(4096)))
-    expect(tooBig.message).toContain('query exceeds limit of 4096 bytes')
+  it('leave the same room in events and tags for any name', async () => {
+    const [agent] = await startCluster({ name: GOOGLE })
+    try {
+      using connection = await opened(agent)
+      expect(await largest((size) => succeeds(connection.event('deploy', 'x'.repeat(size))))).toBe(476)
+      expect(await largest((size) => succeeds(connection.event(AWS, 'x'.repeat(size))))).toBe(437)
+      expect(await largest((size) => succeeds(connection.tags({ a: 'x'.repeat(size) })))).toBe(505)
+      const hosts = { aws: AWS, google: GOOGLE }
+      expect(await largest((size) => succeeds(connection.tags({ ...hosts, a: 'x'.repeat(size) })))).toBe(366)
+    } finally {
+      await agent.stop()
+    }
   })
 })

@@ -36,7 +36,10 @@ export function isEventFilter(filter: string): boolean {
   return filter.split(',').every((entry) => FILTER.test(entry))
 }
 
-/** Whether a stream with this filter delivers events of this type and name. */
+/**
+ * Whether a stream with this filter delivers events of this type and name. `user:` without a name means all names.
+ * Source: serf 0.9.4, cmd/serf/command/agent/event_handler.go, `Invoke`.
+ */
 export function accepts(filter: string, type: string, name: string): boolean {
-  return filter.split(',').some((entry) => ['*', type, `${type}:${name}`].includes(entry))
+  return filter.split(',').some((entry) => ['*', type, `${type}:`, `${type}:${name}`].includes(entry))
 }

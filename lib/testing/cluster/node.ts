@@ -1,5 +1,6 @@
 import { firstValueFrom, map, merge, Subject, type Subscription, takeUntil, timer } from 'rxjs'
 import { MAX_TIMEOUT, shown } from '../../support/arguments'
+import { exactBytes } from '../../support/exact-text'
 import type { MemberEventType } from '../../events/event'
 import type { Member } from '../../members/member'
 import type { Coordinate } from '../../members/rtt'
@@ -10,10 +11,17 @@ import { Handlers } from './handlers'
 import { AgentLog } from './log'
 import { completeMember, defaultMember, gossipAddress } from '../members'
 import type { ResolvedTestAgentOptions } from '../options'
-import { type CapturedAnswer, contentOf, messageSize, PING, PendingQuery } from './pending-query'
+import { eventSize, type QueryMessage } from '../sizes'
+import { type CapturedAnswer, contentOf, PING, PendingQuery } from './pending-query'
 
 /** How many ms the other agents need to notice that an agent has stopped. Real agents need 4,000 to 6,000. */
 const FAILED_AFTER = 1_000
+
+/**
+ * The default timeout of a query with the profile `lan`, in ns for each digit of the number of nodes. A test agent has
+ * a shorter one, so this only counts for the size of a query. Source: serf 0.9.4, serf/query.go, `DefaultQueryTimeout`.
+ */
+const TIMEOUT_PER_DIGIT = 3.2e9
 
 /** The running agents of this process, by the address at which others join them. */
 export const runningAgents = new Map<string, AgentNode>()
@@ -40,7 +48,7 @@ export class AgentNode implements ClusterAgent {
   readonly coordinates = new Map<string, Coordinate | null>()
 
   /** The agent's own member, as the options describe it. */
-  private readonly ownMember: Member
+  private ownMember: Member
   /** The names of all members so far. A default name must differ from them. */
   private readonly usedNames: Set<string | undefined>
   private defaultsUsed = 0
@@ -96,7 +104,8 @@ export class AgentNode implements ClusterAgent {
 
   /** Called when clients can connect at this port. */
   start(port: number): void {
-    this.visibleCluster.join({ ...this.ownMember, port: this.ownMember.port || port })
+    this.ownMember = { ...this.ownMember, port: this.ownMember.port || port }
+    this.visibleCluster.join(this.ownMember)
     this.running = true
     runningAgents.set(gossipAddress(this.self), this)
   }
@@ -145,11 +154,14 @@ export class AgentNode implements ClusterAgent {
   readonly after = (delay: number, callback: () => void): Subscription =>
     timer(Math.min(delay, MAX_TIMEOUT)).pipe(takeUntil(this.stopped$)).subscribe(callback)
 
-  /** Fires a user event. Returns the reason if Serf refuses it. */
+  /** Fires a user event. Returns the reason if Serf refuses it. Source: serf 0.9.4, serf/serf.go, `UserEvent`. */
   fire(name: string, payload: Buffer | null, coalesce: boolean): string | undefined {
     const limit = this.options.userEventSizeLimit
-    if (messageSize('event', name, payload) > limit) {
+    if (exactBytes(name).length + (payload?.length ?? 0) > limit) {
       return `user event exceeds configured limit of ${limit} bytes before encoding`
+    }
+    if (eventSize({ name, payload, ltime: this.visibleCluster.eventTime }) > limit) {
+      return `encoded user event exceeds configured limit of ${limit} bytes after encoding`
     }
     this.visibleCluster.fire(name, payload, coalesce, this)
     return undefined
@@ -171,22 +183,30 @@ export class AgentNode implements ClusterAgent {
     this.handlers.answer(query)
   }
 
+  /** The message in which Serf would send the next query of this agent. */
+  nextQuery(fields: Pick<QueryMessage, 'name' | 'payload'> & Partial<QueryMessage>): QueryMessage {
+    const { queryTime, alive } = this.visibleCluster
+    const timeout = fields.timeout || TIMEOUT_PER_DIGIT * String(alive.length).length
+    const defaults = { filterNodes: [], filterTags: {}, relayFactor: 0 }
+    return { ...defaults, ...fields, sender: this.name, ltime: queryTime, timeout }
+  }
+
   /**
    * Sends a query to the agent's clients, as if another node had asked. Resolves with the first answer, or with
    * `undefined` at the deadline or when the agent stops.
    */
-  async ask(name: string, payload: Buffer | null, timeout: number): Promise<CapturedAnswer | undefined> {
+  async ask(message: QueryMessage, timeout: number): Promise<CapturedAnswer | undefined> {
     if (!this.running) return undefined
     const answer$ = new Subject<CapturedAnswer>()
-    const ltime = this.visibleCluster.queryTime++
+    this.visibleCluster.queryTime++
     const { queryResponseSizeLimit } = this.options
-    const query = new PendingQuery(this.name, name, payload, ltime, queryResponseSizeLimit, (answer) =>
+    const query = new PendingQuery(this.name, message, queryResponseSizeLimit, (answer) =>
       answer$.next(contentOf(answer)),
     )
     const end$ = merge(timer(timeout), this.stopped$).pipe(map(() => undefined))
     const outcome = firstValueFrom(merge(answer$, end$))
     this.events$.next(query)
-    return outcome.finally(() => query.end())
+    return outcome.finally(() => (query.ended = true))
   }
 
   private deliver(event: AgentEvent): void {

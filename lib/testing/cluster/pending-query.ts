@@ -1,4 +1,4 @@
-import { encode, type WireValue } from '../../protocol/writer'
+import { type QueryMessage, querySize, relayHeaderSize, responseSize } from '../sizes'
 
 /** `serf reachability` sends this query. Every node acknowledges it, and no client sees it. */
 export const PING = '_serf_ping'
@@ -6,51 +6,61 @@ export const PING = '_serf_ping'
 /** A query at one node. A handler of the test or a client can answer it once, until the deadline. */
 export class PendingQuery {
   readonly type = 'query'
+  readonly name: string
+  readonly payload: Buffer | null
+  readonly ltime: number
+  /** Whether the deadline has passed. */
+  ended = false
   private answered = false
-  private ended = false
+  private delivered = false
 
+  /**
+   * @param node The node that receives the query.
+   * @param sizeLimit The size limit of a response.
+   */
   constructor(
-    /** The node that receives the query. */
     readonly node: string,
-    readonly name: string,
-    readonly payload: Buffer | null,
-    readonly ltime: number,
+    private readonly message: QueryMessage,
     private readonly sizeLimit: number,
     private readonly onAnswer: (payload: Buffer | null) => void,
-  ) {}
+  ) {
+    this.name = message.name
+    this.payload = message.payload
+    this.ltime = message.ltime
+  }
 
-  /** Sends the answer of the node, or returns the reason why the agent refuses it. */
+  /**
+   * Sends the answer of the node, or returns the reason why the agent refuses it.
+   * Source: serf 0.9.4, serf/event.go, `respondWithMessageAndResponse`.
+   */
   respond(payload: Buffer | null): string | undefined {
+    const { message, sizeLimit } = this
+    const size = responseSize(this.ltime, this.node, payload)
+    if (size > sizeLimit) return `response exceeds limit of ${sizeLimit} bytes`
     if (this.answered) return 'response already sent'
     if (this.ended) return 'response is past the deadline'
-    if (messageSize('response', this.node, payload) > this.sizeLimit) {
-      return `response exceeds limit of ${this.sizeLimit} bytes`
+    // After a failed relay, the node may answer again, but the node that has asked keeps only the first answer.
+    if (!this.delivered) this.onAnswer(payload)
+    this.delivered = true
+    if (message.relayFactor > 0 && relayHeaderSize(message) + size > sizeLimit) {
+      return `relayed response exceeds limit of ${sizeLimit} bytes`
     }
     this.answered = true
-    this.onAnswer(payload)
     return undefined
   }
-
-  /** Refuses answers from now on, because the deadline has passed. */
-  end(): void {
-    this.ended = true
-  }
 }
 
-/** The reason why Serf refuses to send a query, or `undefined` if there is none. */
-export function queryRefusal(
-  { querySizeLimit }: { readonly querySizeLimit: number },
-  name: string,
-  payload: Buffer | null,
-  filters: WireValue = [],
-): string | undefined {
-  if (name.startsWith('_serf_') && name !== PING) return "Queries cannot contain the '_serf_' prefix"
-  return messageSize('query', name, payload, filters) > querySizeLimit
-    ? `query exceeds limit of ${querySizeLimit} bytes`
-    : undefined
+/**
+ * The reason why Serf refuses to send a query, or `undefined` if there is none.
+ * Source: serf 0.9.4, `Query` in cmd/serf/command/agent/agent.go and in serf/serf.go.
+ */
+export function queryRefusal(query: QueryMessage, sizeLimit: number): string | undefined {
+  const isPing = query.name === PING && query.payload === null
+  if (query.name.startsWith('_serf_') && !isPing) return "Queries cannot contain the '_serf_' prefix"
+  return querySize(query) > sizeLimit ? `query exceeds limit of ${sizeLimit} bytes` : undefined
 }
 
-/** The answer of a client to a query of another node. */
+/** The answer to a query. */
 export interface CapturedAnswer {
   payload: Buffer
   /** `payload` as UTF-8. */
@@ -61,12 +71,4 @@ export interface CapturedAnswer {
 export function contentOf(payload: Buffer | null): { payload: Buffer; text: string } {
   const bytes = payload ?? Buffer.alloc(0)
   return { payload: bytes, text: bytes.toString() }
-}
-
-/** How many bytes Serf's own messages have besides the values in them. Measured on serf 0.9.4. */
-const OVERHEAD = { event: 25, query: 101, response: 36 }
-
-/** The size of the message in which Serf sends these values to other nodes. Serf limits the size of this message. */
-export function messageSize(kind: keyof typeof OVERHEAD, ...values: WireValue[]): number {
-  return OVERHEAD[kind] + encode(values).length
 }

@@ -3,6 +3,7 @@ import type { Reader } from '../../protocol/reader'
 import { type Fields, recordReader } from '../../protocol/record'
 import { boolean, bytes, exactInteger, listOf, mapOf, type ReadValue, string } from '../../protocol/values'
 import type { WireValue } from '../../protocol/writer'
+import { exactBytes } from '../../support/exact-text'
 import type { ConnectedClient, Seq } from '../server/connected-client'
 import type { AgentNode } from '../cluster/node'
 
@@ -47,6 +48,10 @@ function readerFor(value: unknown): ReadValue<unknown> {
 
 /** Returns `null` for an empty payload, because an agent treats empty and missing payloads alike. */
 function payload(reader: Reader): Buffer | null {
-  const content = bytes(reader)
+  const type = reader.byte()
+  reader.at--
+  // Other clients, such as node-serf, send a string, which an agent accepts too.
+  const isString = (type & 0xe0) === 0xa0 || (type >= 0xd9 && type <= 0xdb)
+  const content = isString ? exactBytes(string(reader)) : bytes(reader)
   return content.length > 0 ? content : null
 }

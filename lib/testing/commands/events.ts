@@ -15,14 +15,19 @@ export const eventCommands = {
   ),
 
   stream: command({ Type: '' }, (context, { Type }) => {
-    const { agent, client, reply } = context
-    if (!isEventFilter(Type)) {
+    const { agent, client, seq, reply } = context
+    const eventFilter = Type === '' ? '*' : Type
+    if (!isEventFilter(eventFilter)) {
       reply('Invalid event filter')
+      return
+    }
+    if (client.streams.has(seq)) {
+      reply('Stream with given sequence exists')
       return
     }
     reply('')
     const record$ = agent.events$.pipe(
-      filter(({ type, name }) => accepts(Type, type, name)),
+      filter(({ type, name }) => accepts(eventFilter, type, name)),
       filter(() => {
         const { isBehind } = client
         if (isBehind) agent.log.write('warn', `agent.ipc: Dropping event to ipc.client: ${client.address}`)
@@ -33,7 +38,7 @@ export const eventCommands = {
         return eventRecord(event, client.queries.length)
       }),
     )
-    sendRecords(context, record$, Type)
+    sendRecords(context, record$, eventFilter)
   }),
 
   monitor: command({ LogLevel: '' }, (context, { LogLevel }) => {

@@ -1,7 +1,7 @@
-import { encode } from '../../protocol/writer'
-import { gossipAddress, wireMember, withPort, withSerfNames } from '../members'
+import { gossipAddress, wireMember, withPort } from '../members'
 import { type AgentNode, runningAgents } from '../cluster/node'
 import { compilePattern, tagOf } from '../patterns'
+import { tagsSize } from '../sizes'
 import { command, NO_TAGS, NO_TEXTS, type CommandContext } from './command'
 
 /** The size limit of encoded tags, in bytes. Source: serf 0.9.4, memberlist.MetaMaxSize. */
@@ -49,12 +49,17 @@ export const memberCommands = {
     }
   }),
 
-  /** Has no effect on a member that is alive. */
+  /**
+   * An alive member refutes the claim that it has left, so only `Prune` affects it.
+   * Source: serf 0.9.4, serf/serf.go, `handleNodeLeaveIntent`.
+   */
   'force-leave': command({ Node: '', Prune: false }, ({ agent, reply }, { Node, Prune }) => {
     agent.log.write('info', `agent: Force leaving node: ${Node}`)
     const member = agent.visibleCluster.members.get(Node)
-    if (member?.status === 'failed' || (Prune && member?.status === 'left')) {
-      agent.visibleCluster.change(Prune ? 'member-reap' : 'member-leave', { ...member, status: 'left' })
+    if (member && Node !== agent.name) {
+      const status = member.status === 'failed' || member.status === 'left' ? 'left' : 'leaving'
+      if (Prune) agent.visibleCluster.change('member-reap', { ...member, status })
+      else if (member.status === 'failed') agent.visibleCluster.change('member-leave', { ...member, status })
     }
     reply('')
   }),
@@ -72,8 +77,7 @@ export const memberCommands = {
   tags: command({ Tags: NO_TAGS, DeleteTags: NO_TEXTS }, ({ agent, reply }, body) => {
     const kept = Object.entries(agent.self.tags).filter(([tag]) => !body.DeleteTags.includes(tag))
     const changed = { ...Object.fromEntries(kept), ...body.Tags }
-    // Serf sends the tags with one more byte before them.
-    if (encode(changed).length + 1 > TAGS_LIMIT) {
+    if (tagsSize(changed) > TAGS_LIMIT) {
       reply(`Encoded length of tags exceeds limit of ${TAGS_LIMIT} bytes`)
       return
     }
@@ -85,7 +89,8 @@ export const memberCommands = {
     const { coordinates, visibleCluster } = agent
     const coordinate = coordinates.has(Node) ? coordinates.get(Node) : DEFAULT_COORDINATE
     const isKnown = visibleCluster.members.has(Node) && coordinate != null
-    reply('', { Coord: withSerfNames(isKnown ? coordinate : NO_COORDINATE), Ok: isKnown })
+    const { adjustment, error, height, vec } = isKnown ? coordinate : NO_COORDINATE
+    reply('', { Coord: { Adjustment: adjustment, Error: error, Height: height, Vec: vec }, Ok: isKnown })
   }),
 }
 

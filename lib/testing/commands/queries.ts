@@ -18,14 +18,25 @@ const QUERY_DEFAULTS = {
 export const queryCommands = {
   /** Asks the nodes that the filters select. */
   query: command(QUERY_DEFAULTS, ({ agent, reply }, body) => {
-    const { Name, Payload, RequestAck, Timeout, FilterNodes, FilterTags } = body
+    const { Name, Payload, RequestAck, RelayFactor, Timeout, FilterNodes, FilterTags } = body
     const { visibleCluster, options } = agent
-    const refusal = queryRefusal(options, Name, Payload, [FilterNodes, FilterTags])
+    const message = agent.nextQuery({
+      name: Name,
+      payload: Payload,
+      filterNodes: FilterNodes,
+      filterTags: FilterTags,
+      relayFactor: Number(RelayFactor),
+      timeout: Number(Timeout),
+    })
+    const refusal = queryRefusal(message, options.querySizeLimit)
     reply(refusal ?? '')
     if (refusal !== undefined) return
     const send = (Type: 'ack' | 'response' | 'done', From: string, answer: Buffer | null) =>
       reply('', { From, Payload: answer, Type })
-    const ltime = visibleCluster.queryTime++
+    visibleCluster.queryTime++
+    // Nodes do not relay if there are too few of them. Source: serf 0.9.4, serf/query.go, `relayResponse`.
+    const received =
+      visibleCluster.members.size > message.relayFactor ? message : { ...message, relayFactor: 0 }
     const agents = new Map([...visibleCluster.agents].map((known) => [known.name, known]))
     const queries: PendingQuery[] = []
     for (const { name: node } of selectedMembers(agent, body)) {
@@ -33,14 +44,14 @@ export const queryCommands = {
       const receiver = agents.get(node) ?? agent
       if (!receiver.running) continue
       if (RequestAck) send('ack', node, null)
-      const query = new PendingQuery(node, Name, Payload, ltime, options.queryResponseSizeLimit, (answer) =>
+      const query = new PendingQuery(node, received, options.queryResponseSizeLimit, (answer) =>
         send('response', node, answer),
       )
       queries.push(query)
       receiver.receiveQuery(query)
     }
     agent.after(Number(Timeout) / 1e6 || options.queryTimeout, () => {
-      for (const query of queries) query.end()
+      for (const query of queries) query.ended = true
       for (let count = 0; count < options.spuriousRecords; count++) {
         send('response', '', null)
         if (RequestAck) send('ack', '', null)
@@ -51,10 +62,13 @@ export const queryCommands = {
 
   respond: command({ ID: ZERO, Payload: NO_PAYLOAD }, ({ client, reply }, { ID, Payload }) => {
     const query = client.queries[Number(ID) - 1]
-    const refusal = query?.respond(Payload)
-    if (!query) reply('No pending queries matching ID')
+    if (!query || query.ended) {
+      reply('No pending queries matching ID')
+      return
+    }
+    const refusal = query.respond(Payload)
     // Serf writes "key query" for every query.
-    else reply(refusal === undefined ? '' : `failed to respond to key query: ${refusal}`)
+    reply(refusal === undefined ? '' : `failed to respond to key query: ${refusal}`)
   }),
 }
 

@@ -1,6 +1,6 @@
 import captured from '../../fixtures/wire/replies.json'
 import { requestBytes } from './wire-connection'
-import { type AgentKind, type Scene, SCENES } from './wire-scenes'
+import { type Scene, SCENES } from './wire-scenes'
 
 /** A scene with the bytes that a real agent sent in it. `npm run capture-wire` writes them. */
 export interface WireFixture extends Omit<Scene, 'requests'> {
@@ -8,9 +8,6 @@ export interface WireFixture extends Omit<Scene, 'requests'> {
   /** One MessagePack object per entry, in the order in which they came. */
   readonly reply: readonly Buffer[]
 }
-
-/** The gossip port that each agent had, which its replies name. */
-export const gossipPorts: Readonly<Record<AgentKind, number>> = captured.ports
 
 const replies: Readonly<Record<string, readonly string[]>> = captured.replies
 

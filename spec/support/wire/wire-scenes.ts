@@ -19,10 +19,16 @@ export interface Scene {
   answer?: string
 }
 
+/** The address of the host on which the replies are captured, and Serf's default gossip port. */
+export const GOSSIP = { addr: '10.0.0.1', port: 7946 }
+/** The capture opens these ports and closes them again, like agents that have stopped. */
+export const CLOSED_PORTS = [7947, 7948] as const
+
 export const AGENTS = {
   plain: { name: 'node-a', tags: { role: 'web' } },
   keyed: { name: 'node-k', tags: {}, authKey: 'open sesame' },
   encrypted: { name: 'node-e', tags: {}, encryptKey: 'MDEyMzQ1Njc4OWFiY2RlZg==' },
+  cloud: { name: 'ip-10-0-0-1.eu-central-1.compute.internal', tags: { role: 'web' } },
 } as const
 
 export type AgentKind = keyof typeof AGENTS
@@ -34,6 +40,12 @@ const handshake = ['handshake', 1, { Version: 1 }] as const
 const int64 = (value: bigint) => new Encoded(new Packr().pack(value))
 const second = int64(1_000_000_000n)
 const halfASecond = int64(500_000_000n)
+const closed = CLOSED_PORTS.map((port) => `${GOSSIP.addr}:${port}`)
+const everyFilter = {
+  FilterNodes: [AGENTS.cloud.name, 'db-1'],
+  FilterTags: { role: 'web|db' },
+  RelayFactor: 200,
+}
 
 export const SCENES: readonly Scene[] = [
   scene('handshake', 'plain', [handshake], 1, { greeted: false }),
@@ -79,13 +91,8 @@ export const SCENES: readonly Scene[] = [
   scene('event-too-large-encoded', 'plain', [event(2, 'big', 'x'.repeat(508))], 1),
   scene('force-leave-unknown', 'plain', [['force-leave', 2, { Node: 'x' }]], 1),
   scene('join-nobody', 'plain', [['join', 2, { Existing: [], Replay: false }]], 2),
-  scene('join-failed', 'plain', [['join', 2, { Existing: ['127.0.0.1:1'], Replay: false }]], 2),
-  scene(
-    'join-failed-two',
-    'plain',
-    [['join', 2, { Existing: ['127.0.0.1:1', '127.0.0.1:2'], Replay: false }]],
-    2,
-  ),
+  scene('join-failed', 'plain', [['join', 2, { Existing: closed.slice(0, 1), Replay: false }]], 2),
+  scene('join-failed-two', 'plain', [['join', 2, { Existing: closed, Replay: false }]], 2),
   scene('members', 'plain', [['members', 2]], 2),
   scene(
     'members-no-tags',
@@ -102,6 +109,7 @@ export const SCENES: readonly Scene[] = [
     [['members-filtered', 2, { Tags: { role: 'w.b' }, Status: 'alive', Name: 'node-.' }]],
     2,
   ),
+  scene('members-long-name', 'cloud', [['members', 2]], 2),
   scene('members-filtered-none', 'plain', [['members-filtered', 2, { Name: 'node' }]], 2),
   scene('members-filtered-bad', 'plain', [['members-filtered', 2, { Name: '(' }]], 0, { closes: true }),
   scene('stats', 'plain', [['stats', 2]], 2),
@@ -128,6 +136,17 @@ export const SCENES: readonly Scene[] = [
   scene('tags-too-large', 'plain', [['tags', 2, { Tags: { a: 'x'.repeat(506) } }]], 1),
   scene('tags', 'plain', [['tags', 2, { Tags: { role: 'web' }, DeleteTags: ['x'] }]], 1),
   scene('stream-user', 'plain', [['stream', 2, { Type: 'user:deploy' }], event(3, 'deploy', 'v1.2.3')], 4),
+  scene(
+    'stream-user-text',
+    'plain',
+    [
+      ['stream', 2, { Type: 'user' }],
+      ['event', 3, { Name: 'text', Payload: 'grün' }],
+    ],
+    4,
+  ),
+  scene('stream-any-name', 'plain', [['stream', 2, { Type: 'user:' }], event(3, 'any', 'name')], 4),
+  scene('stream-no-filter', 'plain', [['stream', 2, {}], event(3, 'any', 'type')], 4),
   scene('stream-user-empty', 'plain', [['stream', 2, { Type: 'user' }], event(3, 'restart', '')], 4),
   scene(
     'stream-query',
@@ -183,6 +202,15 @@ export const SCENES: readonly Scene[] = [
     3,
   ),
   scene('query-too-large', 'plain', [['query', 2, { Name: 'x', Payload: Buffer.alloc(1024, 120) }]], 1),
+  scene('query-largest', 'cloud', [query(2, 859), query(3, 860)], 4),
+  scene('query-largest-with-filters', 'cloud', [query(2, 780, everyFilter), query(3, 781, everyFilter)], 4),
+  scene(
+    'query-ping',
+    'cloud',
+    [['query', 2, { Name: '_serf_ping', RequestAck: true, Timeout: halfASecond }]],
+    5,
+  ),
+  scene('query-ping-with-payload', 'cloud', [['query', 2, { Name: '_serf_ping', Payload: Buffer.of(1) }]], 1),
   scene('query-internal', 'plain', [['query', 2, { Name: '_serf_x' }]], 1),
   scene(
     'respond',
@@ -201,6 +229,18 @@ export const SCENES: readonly Scene[] = [
         ],
         objects: 7,
       },
+    },
+  ),
+  scene(
+    'respond-late',
+    'plain',
+    [
+      ['stream', 2, { Type: 'query:late' }],
+      ['query', 3, { Name: 'late', Timeout: halfASecond }],
+    ],
+    6,
+    {
+      later: { requests: [['respond', 4, { ID: 1, Payload: null }]], objects: 1 },
     },
   ),
   scene('respond-unknown', 'plain', [['respond', 2, { ID: 99, Payload: null }]], 1),
@@ -230,4 +270,13 @@ function scene(
 
 function event(seq: number, name: string, payload: string): readonly [string, number, Packable] {
   return ['event', seq, { Name: name, Payload: Buffer.from(payload), Coalesce: false }]
+}
+
+/** A query with a payload of this many bytes, and with the default timeout. */
+function query(
+  seq: number,
+  bytes: number,
+  more: Record<string, Packable> = {},
+): readonly [string, number, Packable] {
+  return ['query', seq, { Name: 'load', Payload: Buffer.alloc(bytes, 120), ...more }]
 }
