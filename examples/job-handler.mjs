@@ -19,6 +19,7 @@ const job = new AsyncJob({
   command: ['bash', '-c', 'for i in $(seq 1 300); do echo $i; sleep 1; done'],
   state: join(folder, 'bash_test.json'),
   stdout: join(folder, 'bash_test.log'),
+  stderr: join(folder, 'bash_test.errors.log'),
 })
 
 const answer = (query) => {

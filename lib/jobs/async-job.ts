@@ -6,32 +6,36 @@ import { SerfError } from '../errors'
 import { codeOf, messageOf } from '../support/system-error'
 import { resolveJob, type AsyncJobOptions, type Job } from './job-options'
 import { hasEnded, type JobState } from './job-state'
+import { warnOfArgument } from './mistakes'
 import { canBeReaped, isSupervised, readJob } from './read-job'
 import { processesOf, sendSignal, signalGroups } from './processes'
 import { startJob } from './start-job'
 import { deleteStateFile, type JobRecord } from './state-file'
 import { tail } from './tail'
+import { waitForStart } from './wait-for-start'
 
 /** Whether a call succeeded. {@link AsyncJob.state} has the details. */
 export type JobResult = 'success' | 'failed'
 
-/**
- * How many ms `kill` and `stop` wait for a job that is being started. They must return before `serf query` gives up:
- * after 3.2 s, with the profile `lan` and up to 9 nodes. Source: serf/query.go, `DefaultQueryTimeout`.
- */
-const START_TIMEOUT = 2500
-
 /** How often `watch` reads the state, in ms. */
 const WATCH_INTERVAL = 200
 
+const START_TAKES_NOTHING =
+  'AsyncJob.start ignores its argument. Pass the command and its options to new AsyncJob(), and use watch() to wait ' +
+  'for the end.'
+const STOP_TAKES_NOTHING =
+  'AsyncJob.stop ignores its argument. Use kill(signal) for another signal, the option forceKillAfterDelay for ' +
+  'another delay, and watch() to wait for the end.'
+
 /**
- * A command that outlives the process that starts it. An agent is blocked while a handler runs, so a handler should
- * start long work as a job. Later queries can then check on the job. Everything known about a job is in its state file:
- * any process that makes an `AsyncJob` with the same `state` sees and controls the same job.
+ * A command that outlives the process that starts it. An agent waits for each handler, so a handler should start long
+ * work as a job, and later queries can check on it. All that is known about a job is in its state file, so any process
+ * that makes an `AsyncJob` with the same `state` controls the same job.
  *
- * Works on Linux and macOS. Every method but {@link AsyncJob.watch} is synchronous, so that a handler can answer with
- * the result.
- * @throws TypeError for an option that does not exist or has the wrong type; RangeError for a name that is too long.
+ * Jobs work on Linux. They are not tested on macOS, and do not work on Windows. Every method but
+ * {@link AsyncJob.watch} is synchronous, so that a handler can answer with its result.
+ * @throws TypeError for an unknown option or a wrong type; RangeError for a name that is too long, or a time that is
+ *   out of range.
  * @example
  * const job = new AsyncJob({
  *   command: ['pg_dump', '-f', '/backup/db.sql'],
@@ -47,14 +51,17 @@ export class AsyncJob {
   }
 
   /**
-   * Starts the command in the background. Returns `success` if this call started the job. About 0.1 s later, the state
-   * says whether the command runs, or why it could not be started. Returns `failed` if there is a state file already:
-   * reap the last job first. If the system cannot start another process, the result is `failed` too, and the state has
-   * the `error`.
-   * @throws SerfError `UNSUPPORTED_PLATFORM` on Windows; with the system's code (`ENOENT`, `ENOTDIR`, `EACCES`,
-   *   `ENOSPC`, ...) when the state file cannot be created, most often because its folder does not exist.
+   * Starts the command in the background, and returns `success` without waiting for it. About 0.1 s later, the state
+   * says whether it is running, or why it could not be started.
+   *
+   * Returns `failed` if there is already a state file: reap the last job first. It also returns `failed` if the system
+   * cannot start another process. The state then has the `error`.
+   * @throws SerfError `UNSUPPORTED_PLATFORM` on Windows, or with the system's code (`ENOENT`, `ENOTDIR`, `EACCES`,
+   *   `ENOSPC`, ...) if the state file cannot be created, usually because its folder does not exist.
    */
-  start(): JobResult {
+  start(): JobResult
+  start(...args: unknown[]): JobResult {
+    warnOfArgument(args, START_TAKES_NOTHING)
     if (process.platform === 'win32')
       throw new SerfError('AsyncJob does not work on Windows', 'UNSUPPORTED_PLATFORM')
     try {
@@ -67,32 +74,35 @@ export class AsyncJob {
   }
 
   /**
-   * Sends a signal to all processes of the job. If the job is still being started, `kill` first waits until the command
-   * runs, up to 2.5 seconds. Returns `success` if the signal was sent, and `failed` if the job does not run, or if this
-   * user may not signal its processes. The state becomes `finished` when the command has ended.
+   * Sends a signal to all processes of the job. If it is still being started, `kill` first waits for that, up to 2.5 s.
+   * Returns `failed` if the job is not running, or if this user may not signal it. The state becomes `finished` when
+   * the command has ended.
    * @param signal Default: `SIGKILL`.
-   * @throws TypeError for a name that is not a signal of this system.
+   * @throws TypeError if this system has no signal of that name.
    */
   kill(signal: NodeJS.Signals = 'SIGKILL'): JobResult {
     if (!Object.hasOwn(constants.signals, signal))
-      throw new TypeError(`kill: there is no signal ${shown(signal)}`)
-    return signalJob(this.#readWhenStarted(), signal) ? 'success' : 'failed'
+      throw new TypeError(`kill: there is no signal ${shown(signal)}; write a name such as "SIGTERM"`)
+    waitForStart(this)
+    return signalJob(this.read(), signal) ? 'success' : 'failed'
   }
 
   /**
-   * Ends a job gently: sends SIGTERM to all its processes, and SIGKILL to those that still run after the
-   * `forceKillAfterDelay` with which the job was started. Waits for a start, and returns `success` or `failed`, as
-   * {@link AsyncJob.kill} does. Then the state becomes `finished` only when no process of the job is left.
+   * Ends the job gracefully: its processes get SIGTERM, and SIGKILL if they still run after the `forceKillAfterDelay`
+   * that it was started with. Returns `success` or `failed` as {@link AsyncJob.kill} does, without waiting for the end.
+   * The state becomes `finished` when no process of the job is left.
    */
-  stop(): JobResult {
-    const record = this.#readWhenStarted()
+  stop(): JobResult
+  stop(...args: unknown[]): JobResult {
+    warnOfArgument(args, STOP_TAKES_NOTHING)
+    waitForStart(this)
+    const record = this.read()
     return askSupervisorToStop(record) || signalJob(record, 'SIGTERM') ? 'success' : 'failed'
   }
 
   /**
-   * Deletes the state file of a `finished`, `failed` or `lost` job, so that the job can be started again. Returns
-   * `failed` if the job has another status, or if the file cannot be deleted. An invalid file is only deleted if it can
-   * be a damaged state file. Never throws.
+   * Deletes the state file of a `finished`, `failed` or `lost` job, so that it can be started again. Returns `failed`
+   * for any other status, if the file cannot be deleted, or if it does not look like a state file. Never throws.
    */
   reap(): JobResult {
     const record = this.read()
@@ -103,10 +113,7 @@ export class AsyncJob {
     }
   }
 
-  /**
-   * The state as one line of JSON, short enough for the answer to a query. Without a state file, the line is
-   * `{"status":"absent"}`. Never throws.
-   */
+  /** The state as one line of JSON, short enough for the answer to a query. Never throws. */
   stateInfo(): string {
     return JSON.stringify(this.state())
   }
@@ -122,13 +129,16 @@ export class AsyncJob {
   }
 
   /**
-   * Reads the state every 200 ms, and emits the first state and each change. Cold: each subscription reads by itself.
-   * Without a state file, it emits `absent` and waits for a job. Completes when the job is `finished`, `failed` or
-   * `lost`, or when its state file is deleted. Never errors. Unsubscribing stops watching. Loads rxjs.
+   * Emits the current state and each change. Each subscription reads the state file every 200 ms, until you
+   * unsubscribe. If the job is `absent` at first, it waits for a start. It completes when the job is `finished`,
+   * `failed` or `lost`, or when its state file is deleted, and it never errors.
    * @example
    * job.watch().subscribe(({ status }) => console.log(status))
    */
-  watch(): Observable<JobState> {
+  watch(): Observable<JobState>
+  watch(listener?: unknown): Observable<JobState> {
+    if (typeof listener === 'function')
+      throw new TypeError('watch takes no callback: write job.watch().subscribe(callback)')
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- only watch() needs rxjs
     const { distinctUntilChanged, interval, map, startWith, takeWhile } = require('rxjs') as typeof rxjs
     return interval(WATCH_INTERVAL).pipe(
@@ -146,22 +156,8 @@ export class AsyncJob {
 
   /** @internal The last lines that the job has printed. */
   tail(): string {
-    return tail(this.#job.stdout, this.read().offset)
+    return tail(this.#job, this.read())
   }
-
-  /** Waits while the job is being started, up to `START_TIMEOUT`. */
-  #readWhenStarted(): JobRecord {
-    const deadline = performance.now() + START_TIMEOUT
-    for (;;) {
-      const record = this.read()
-      if (record.state.status !== 'invoking' || performance.now() > deadline) return record
-      sleepSync(10)
-    }
-  }
-}
-
-function sleepSync(ms: number): void {
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 }
 
 function signalJob({ state: { status, pid = 0 } }: JobRecord, signal: NodeJS.Signals): boolean {
@@ -169,8 +165,8 @@ function signalJob({ state: { status, pid = 0 } }: JobRecord, signal: NodeJS.Sig
 }
 
 /**
- * Sends SIGURG, which makes the supervisor stop its job. Returns `false` if the supervisor is dead, or if serfx 0.2.0
- * has started the job: its supervisor cannot stop a job, and its state file has no `id`.
+ * Sends SIGURG, which makes the supervisor stop its job. Returns `false` if the supervisor is dead, or if it is one of
+ * serfx 0.2.0, which cannot stop a job and writes no `id`.
  */
 function askSupervisorToStop(record: JobRecord): boolean {
   const { status, ppid = 0 } = record.state

@@ -1,6 +1,6 @@
 /**
- * Commands that outlive the handler that starts them. Start with {@link AsyncJob}. Loads only Node's own modules; only
- * `watch()` also loads rxjs.
+ * Commands that outlive the handler that starts them. Start with {@link AsyncJob}. This entry loads only Node's own
+ * modules, until you call `watch()`, which needs RxJS.
  * @module serfx/jobs
  */
 export { AsyncJob } from './async-job'

@@ -1,31 +1,39 @@
+import { checkString, shown } from '../support/arguments'
 import type { AsyncJob } from './async-job'
 import { canBeReaped } from './read-job'
 import { shortMessageOf, type JobRecord } from './state-file'
+import { waitForStart } from './wait-for-start'
 
+const USAGE = 'write respond(jobControl(new AsyncJob(options)))'
 const STOPPING = 'the job is still being stopped: wait, or kill it'
 const NEEDS_REAP = 'reap the job before you start it again'
 
 /**
- * Makes a function for `respond` that controls a job by query. The payload of the query is one of these words, and may
- * have spaces around the word:
+ * Makes a function for `respond` that controls a job by query. The payload is one of these words. Case and surrounding
+ * spaces do not matter.
  *
- * - `start`, `stop`, `kill`, `reap`: the answer is `success` or `failed`.
- * - `restart`: reaps a job that has ended, and starts it again. The answer is `success` or `failed`, with the reason if
- *   the job is still being stopped.
- * - `check` or `status`: the state as JSON, with a `reason` if the job must be reaped before it can start again, or if
- *   it is being stopped.
- * - `tail`: the last lines that the job has printed to the file `stdout`, as many as fit into an answer.
- * - `help`, or an empty payload: the answer lists these words.
+ * - `start`: answers `success` once the command runs, or `failed: ` and the reason if it could not be started. The
+ *   answer is just `failed` if there is already a state file.
+ * - `restart`: reaps a job that has ended, then works like `start`.
+ * - `stop`, `kill`, `reap`: answers `success` or `failed`.
+ * - `check` or `status`: answers with the state as JSON. It has a `reason` if the job is being stopped, or must be
+ *   reaped before it can start again.
+ * - `tail`: answers with the last lines of the job's `stdout`, as many as fit. If the job has ended with anything but
+ *   exit status 0, the last lines of its `stderr` follow.
+ * - `help`, or an empty payload: lists these words.
  *
- * The answer to any other payload is `failed`. If a method throws, the answer is `failed: ` and the reason, because an
- * event handler script that ends with an error sends no answer.
+ * Any other payload is answered with `failed`. If a method throws, the answer is `failed: ` and the reason, because a
+ * script that ends with an error sends no answer.
+ * @throws TypeError if `job` is not a job.
  * @example
  * events$.pipe(ofQuery('backup'), respond(jobControl(job))).subscribe()
  */
 export function jobControl(job: AsyncJob): (event: { text: string }) => string {
+  // Not `instanceof`, because a test may pass a mock.
+  if (!('start' in Object(job))) throw new TypeError(`jobControl takes a job, not ${shown(job)}: ${USAGE}`)
   return ({ text }) => {
     try {
-      return answer(job, text.trim())
+      return answer(job, checkString(text, 'jobControl: the `text` of the query').trim().toLowerCase())
     } catch (error) {
       return `failed: ${shortMessageOf(error)}`
     }
@@ -35,7 +43,7 @@ export function jobControl(job: AsyncJob): (event: { text: string }) => string {
 function answer(job: AsyncJob, word: string): string {
   switch (word) {
     case 'start':
-      return job.start()
+      return start(job)
     case 'stop':
       return job.stop()
     case 'kill':
@@ -45,7 +53,7 @@ function answer(job: AsyncJob, word: string): string {
     case 'restart':
       if (isStopping(job.read())) return `failed: ${STOPPING}`
       job.reap()
-      return job.start()
+      return start(job)
     case 'check':
     case 'status':
       return check(job.read())
@@ -57,6 +65,15 @@ function answer(job: AsyncJob, word: string): string {
     default:
       return 'failed'
   }
+}
+
+/** `job.start()` returns before the supervisor has tried to start the command, so this waits for the outcome. */
+function start(job: AsyncJob): string {
+  const hadState = job.state().status !== 'absent'
+  const result = job.start()
+  if (hadState && result === 'failed') return result
+  const { pid, error } = waitForStart(job)
+  return pid === undefined && error !== undefined ? `failed: ${error}` : result
 }
 
 function check(record: JobRecord): string {

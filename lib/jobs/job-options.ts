@@ -6,40 +6,35 @@ import {
   checkString,
   withDefaults,
 } from '../support/arguments'
+import { warnOfStdioWord } from './mistakes'
 
 /**
  * The options of an {@link AsyncJob}. Relative paths are resolved against the working directory at `new AsyncJob()`.
  */
 export interface AsyncJobOptions {
-  /** A name for people to read, kept in the state: at most 128 bytes. Default: none. */
+  /** A name to show in the state, of at most 128 bytes. Default: none. */
   name?: string | undefined
-  /** A string runs under `/bin/sh -c`. An array runs without a shell, and its arguments are passed on unchanged. */
+  /** A string runs under `/bin/sh -c`. An array runs without a shell, so its arguments are passed on unchanged. */
   command: string | readonly string[]
-  /**
-   * The path of the state file. Its folder must exist. Only the user who runs the handler should be able to write to
-   * this folder.
-   */
+  /** The path of the state file. Its folder must exist, and only the handler's user should be able to write there. */
   state: string
   /**
-   * A file to which the output of the command is appended. If the file is a named pipe, the command waits for a reader
-   * when the pipe is full, after 64 KiB. Default: `/dev/null`.
+   * A file that the command's output is appended to. With a named pipe, the command blocks after 64 KiB until somebody
+   * reads from it. Default: `/dev/null`.
    */
   stdout?: string | undefined
-  /** A file to which the error output is appended. It may be the same file as `stdout`. Default: `/dev/null`. */
+  /** A file that the command's errors are appended to. It can be the same as `stdout`. Default: `/dev/null`. */
   stderr?: string | undefined
-  /** Environment variables to add to those of the handler. A value of `undefined` changes nothing. */
+  /** Environment variables to add to the handler's own. A value of `undefined` changes nothing. */
   environment?: Record<string, string | undefined> | undefined
-  /** The command's working directory. Default: that of the handler, or `/` if somebody has removed the directory. */
+  /** The command's working directory. Default: the handler's, or `/` if that has been removed. */
   cwd?: string | undefined
   /**
-   * Milliseconds after which the job is stopped, as by {@link AsyncJob.stop}. The state then has `timedOut: true`.
+   * Stops the job after this many milliseconds, as {@link AsyncJob.stop} does. Its state then has `timedOut: true`.
    * Default: 0, which means no limit.
    */
   timeout?: number | undefined
-  /**
-   * When a job is stopped, its processes get SIGTERM. Those that still run after this many milliseconds get SIGKILL.
-   * Default: 5000.
-   */
+  /** How many milliseconds a job has to end after the SIGTERM of a stop, before it gets SIGKILL. Default: 5000. */
   forceKillAfterDelay?: number | undefined
 }
 
@@ -64,8 +59,8 @@ const MAX_NAME_BYTES = 128
 export function resolveJob(options: AsyncJobOptions) {
   const given = withDefaults(options, DEFAULTS, 'the options of AsyncJob')
   const stateFile = absolute(given.state, 'state')
-  const stdout = given.stdout === undefined ? undefined : absolute(given.stdout, 'stdout')
-  const stderr = given.stderr === undefined ? undefined : absolute(given.stderr, 'stderr')
+  const stdout = outputPath(given.stdout, 'stdout')
+  const stderr = outputPath(given.stderr, 'stderr')
   if (stateFile === stdout || stateFile === stderr)
     throw new TypeError('AsyncJob: neither stdout nor stderr can be the state file')
   return {
@@ -82,6 +77,12 @@ export function resolveJob(options: AsyncJobOptions) {
 }
 
 const absolute = (path: string, option: string) => resolve(checkNonEmpty(path, `AsyncJob: ${option}`))
+
+function outputPath(path: string | undefined, option: string): string | undefined {
+  if (path === undefined) return undefined
+  warnOfStdioWord(path, option)
+  return absolute(path, option)
+}
 
 function checkName(name: string): string {
   if (Buffer.byteLength(checkNonEmpty(name, 'AsyncJob: name')) <= MAX_NAME_BYTES) return name

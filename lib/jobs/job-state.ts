@@ -1,27 +1,27 @@
 /**
  * - `absent`: there is no state file.
  * - `invoking`: the job is being started.
- * - `running`: the command runs.
+ * - `running`: the command is running.
  * - `finished`: the command has ended.
  * - `failed`: the command could not be started.
- * - `lost`: nobody has recorded how the job ended, or the state file cannot be read.
+ * - `lost`: the job has ended with an unknown exit status, or the state file cannot be read.
  */
 export type JobStatus = 'absent' | 'invoking' | 'running' | 'finished' | 'failed' | 'lost'
 
-/** Whether this is the last status of a job. */
+/** Whether a status is final. */
 export const hasEnded = (status: JobStatus): boolean => ['finished', 'failed', 'lost'].includes(status)
 
-/** The state of a job. Times are epoch seconds. */
+/** The state of a job. Times are in seconds since 1970. */
 export interface JobState {
   status: JobStatus
   name?: string
-  /** The process id of the command, which is also that of its process group. */
+  /** The command's process id, which is also its process group id. */
   pid?: number
   /** The process id of the supervisor, which starts the command and records its end. */
   ppid?: number
   /** When the job was started. */
   started?: number
-  /** When the job got its last recorded status. */
+  /** When the status was recorded. */
   time?: number
   /** An id that changes at each boot of the machine. A job does not survive a reboot. */
   boot?: string
@@ -31,6 +31,6 @@ export interface JobState {
   signal?: string
   /** `finished`: whether the job was stopped because of its `timeout`. */
   timedOut?: boolean
-  /** `failed` and `lost`: the reason. At most 300 bytes. */
+  /** Why the job is `failed` or `lost`, or after how many ms it timed out. At most 300 bytes. */
   error?: string
 }

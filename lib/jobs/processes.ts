@@ -19,8 +19,8 @@ export function findProcess(pid: number): Process | undefined {
 }
 
 /**
- * Makes the field `identity` of a state file, `SUPERVISOR/COMMAND/STARTED`: the start times of the two processes, then
- * `started` of the job, which only earlier versions of serfx read, for example during an upgrade.
+ * The `identity` of a state file, `SUPERVISOR/COMMAND/STARTED`: the start times of the two processes, and the job's
+ * `started`. Only earlier versions of serfx read the last part.
  */
 export function startTimesOf({ ppid = 0, pid = 0, started }: JobState): string {
   return [findProcess(ppid)?.start, findProcess(pid)?.start, started].join('/')
@@ -68,7 +68,7 @@ export function sendSignal(target: number, signal: NodeJS.Signals): boolean {
   }
 }
 
-/** An id that changes at each boot, or `unknown` if the system hides the id, as systemd's `ProcSubset=pid` does. */
+/** An id that changes at each boot, or `unknown` if the system hides it, as systemd's `ProcSubset=pid` does. */
 export function bootId(): string {
   try {
     return process.platform === 'linux'

@@ -8,7 +8,7 @@ export function readJob(path: string): JobRecord {
   const record = readRecord(path)
   const error = whyLost(record)
   if (error === undefined) return record
-  // The supervisor may have recorded the end of the job, and exited, since the first `readRecord`.
+  // The supervisor may have recorded the end of the job, and exited, since the first read.
   const latest = readRecord(path)
   if (latest.state.status !== record.state.status) return latest
   return { ...record, state: { ...record.state, status: 'lost', error } }
@@ -26,7 +26,7 @@ function whyLost(record: JobRecord): string | undefined {
 
 function isOfThisBoot({ boot, time = 0 }: JobState): boolean {
   const currentBoot = bootId()
-  // Ruby's serfx does not write `boot`, and some systems hide the id. Then the uptime shows if there was a reboot.
+  // Ruby's serfx does not write `boot`, and some systems hide the id. The uptime then shows if there was a reboot.
   const canCompare = boot !== undefined && boot !== 'unknown' && currentBoot !== 'unknown'
   return canCompare ? boot === currentBoot : time > Date.now() / 1000 - uptime()
 }

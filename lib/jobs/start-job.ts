@@ -7,8 +7,8 @@ import { spawnSupervisor } from './spawn-supervisor'
 import { createStateFile, epochSeconds, shortMessageOf } from './state-file'
 
 /**
- * Starts a supervisor, and then creates the state file with the supervisor's pid. The supervisor starts the command
- * when this file exists. Returns `false` if there was a state file before, or if the system cannot start a process.
+ * Starts a supervisor, then creates the state file with its pid. The supervisor waits for that file before it starts
+ * the command. Returns `false` if there was already a state file, or if the system cannot start a process.
  */
 export function startJob(job: Job): boolean {
   if (existsSync(job.stateFile)) return false
@@ -31,6 +31,7 @@ export function startJob(job: Job): boolean {
       id,
       identity: startTimesOf(state), // Later processes may have the same pids.
       offset: sizeOf(job.stdout),
+      stderrOffset: sizeOf(job.stderr) || undefined,
     })
   } finally {
     if (!isCreated) supervisor?.kill('SIGKILL')

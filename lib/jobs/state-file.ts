@@ -11,9 +11,11 @@ export interface JobRecord {
   identity?: string | undefined
   /** The size of the file `stdout` when the job was started. */
   offset?: number | undefined
+  /** The same for `stderr`. It is left out if it is 0, and earlier versions never wrote it. */
+  stderrOffset?: number | undefined
   /** Whether the job is being stopped. */
   stopping?: boolean | undefined
-  /** `true` if the file is perhaps not the state of a job. */
+  /** `true` if the file could be something other than the state of a job. */
   mustNotDelete?: boolean | undefined
 }
 
@@ -32,7 +34,7 @@ export const epochSeconds = (): number => Math.floor(Date.now() / 1000)
 export function readRecord(path: string): JobRecord {
   try {
     const file = statSync(path)
-    // Somebody may have set `state` to the wrong path, such as that of a large backup, or of a device without an end.
+    // Somebody may have set `state` to the wrong path, such as a large backup or an endless device.
     const record = file.isFile() && file.size <= MAX_BYTES && parse(readFileSync(path, 'utf8'))
     if (record) return record
     const advice = 'delete it yourself, or choose another path for `state`'
@@ -58,18 +60,19 @@ function parse(text: string): JobRecord | undefined {
   } catch {
     return undefined
   }
-  const { id, identity, offset, stopping, ...state } = Object(json) as JobState & Omit<JobRecord, 'state'>
+  const { id, identity, offset, stderrOffset, stopping, ...state } = Object(json) as JobState &
+    Omit<JobRecord, 'state'>
   const isStatus = ['invoking', 'running', 'finished', 'failed'].includes(state.status)
   // Ruby's serfx writes `ppid`, but not `started`.
   const isState = isStatus && [state.time, state.started ?? state.ppid].every(Number.isInteger)
-  return isState ? { state, id, identity, offset, stopping } : undefined
+  return isState ? { state, id, identity, offset, stderrOffset, stopping } : undefined
 }
 
 const lost = (error: unknown): JobState => ({ status: 'lost', error: shortMessageOf(error) })
 
 /**
- * Returns `false` if there is a state file already. The state file is made as a hard link to a complete draft, because
- * `linkSync` never replaces a file, and nobody can read half a record.
+ * Returns `false` if there is already a state file. It writes a draft and links it into place, because `linkSync` never
+ * replaces a file, and so that nobody can read half a record.
  */
 export function createStateFile(path: string, record: JobRecord): boolean {
   const draft = `${path}.${record.id}.tmp`
@@ -92,16 +95,16 @@ export function replaceStateFile(path: string, record: JobRecord): void {
     writeFileSync(draft, format(record), { mode: 0o600 })
     renameSync(draft, path)
   } catch {
-    // If the disk is full, there is no space for a draft, but the old record can still be overwritten. The new record
-    // is never shorter, so nothing of the old record is left.
+    // A full disk has no space for a draft, but the old record can still be overwritten. The new one is never shorter,
+    // so nothing of the old one is left.
     rmSync(draft, { force: true })
     writeFileSync(path, format(record), { flag: 'r+' })
   }
 }
 
 /**
- * Deletes the state file of the job with this `id`. Another process may have reaped this job already, and started the
- * next job. So the file is first renamed and read, and put back if it belongs to the next job.
+ * Deletes the state file of the job with this `id`. Another process may already have reaped it and started the next
+ * job. So the file is renamed and read first, and put back if it belongs to the next job.
  */
 export function deleteStateFile(path: string, { id }: JobRecord): boolean {
   const renamed = `${path}.${process.pid}.${process.hrtime.bigint()}.tmp`

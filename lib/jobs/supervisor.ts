@@ -1,10 +1,11 @@
 /**
- * The supervisor of a job runs in its own process. It starts the command, waits until the command ends, and records
- * both in the state file. `scripts/build-supervisor.mjs` bundles this file into a string.
+ * The supervisor of a job runs in its own process. It starts the command, waits for it, and records its start and its
+ * end in the state file. `scripts/build-supervisor.mjs` bundles this file into a string.
  */
 import { spawn } from 'node:child_process'
 import { existsSync, openSync, statSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
+import { codeOf } from '../support/system-error'
 import type { JobState } from './job-state'
 import { processesOf, signalGroups, startTimesOf, type Process } from './processes'
 import { epochSeconds, readRecord, replaceStateFile, shortMessageOf, type JobRecord } from './state-file'
@@ -36,7 +37,10 @@ async function main(): Promise<void> {
     env: job.environment,
     stdio: ['ignore', openOutput(job.stdout), openOutput(job.stderr)],
   })
-  command.on('error', fail)
+  command.on('error', (error) => {
+    const advice = 'check the PATH, and that the first entry of `command` is only the program'
+    fail(codeOf(error) === 'ENOENT' ? `${error.message}: the program was not found; ${advice}` : error)
+  })
   const { pid } = command
   if (pid === undefined) return
 
@@ -52,7 +56,8 @@ async function main(): Promise<void> {
     }, job.timeout)
   command.on('exit', (code, signal) => {
     const outcome = signal === null ? { exitstatus: code ?? 0 } : { signal }
-    void finish(pid, { ...outcome, ...(timedOut && { timedOut }) })
+    const error = `the job was stopped after its timeout of ${job.timeout} ms`
+    void finish(pid, { ...outcome, ...(timedOut && { timedOut, error }) })
   })
 }
 
@@ -73,7 +78,7 @@ function enterFolder(): void {
   try {
     process.cwd()
   } catch {
-    process.chdir('/') // The folder of the handler has been removed, perhaps by a deploy.
+    process.chdir('/') // The handler's folder has been removed, perhaps by a deployment.
   }
 }
 
@@ -91,7 +96,7 @@ function stop(pid: number): void {
   updateRecord({}, { stopping: true })
 }
 
-/** Finds the processes of the job that still run, also those that have left its session since the last call. */
+/** Finds the processes of the job that still run, including those that have left its session since the last call. */
 function findRemaining(pid: number): Process[] {
   remaining = processesOf(pid, remaining)
   return remaining

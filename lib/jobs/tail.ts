@@ -1,41 +1,76 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
+import type { Job } from './job-options'
+import { hasEnded, type JobState } from './job-state'
+import type { JobRecord } from './state-file'
 
 /**
- * How much output certainly fits into the answer to a query. By default (`query_response_size_limit`), an agent sends
- * at most 1024 bytes. These include the name of its node, which has up to 128 bytes, and about 40 bytes of other
- * fields.
+ * This much output always fits into the answer to a query. By default (`query_response_size_limit`), an agent sends at
+ * most 1024 bytes, including its node name of up to 128 bytes and about 40 bytes of other fields.
  */
 const MAX_ANSWER_BYTES = 840
 
-/** More than fits into an answer, because control characters, such as those for colours, are removed. */
+/** More than fits into an answer, because colours and other control characters are removed. */
 const MAX_READ_BYTES = 65_536
 
-/** The last lines of a file after `offset`, as many as fit into an answer. A line that is too long loses its start. */
-export function tail(path = '/dev/null', offset = 0): string {
-  const output = statSync(path)
-  if (!output.isFile()) throw new Error('no output is kept: set the option `stdout` to a file')
-  const { size } = output
-  // The file is smaller than at the start of the job if somebody, such as logrotate, has emptied it.
+const ERRORS_NOT_KEPT = '(errors are not kept: set the option `stderr` to a file)'
+
+/** The last lines that a job has printed, as many as fit into an answer. If it went wrong, its errors follow. */
+export function tail(job: Job, { state, offset, stderrOffset }: JobRecord): string {
+  if (state.status === 'failed') return `(the command could not be started: ${state.error})`
+  const output = readEnd(job.stdout, offset)
+  if (!wentWrong(state)) return lastLines(output ?? throwNotKept('the option `stdout` to a file'))
+
+  const errors = readEnd(job.stderr, stderrOffset)
+  if (output === undefined && errors === undefined) throwNotKept('the options `stdout` and `stderr` to files')
+  if (errors === undefined) return withOutput(output, ERRORS_NOT_KEPT)
+  if (errors === '' || job.stderr === job.stdout) return lastLines(output ?? '')
+  // The errors get half of the answer, and more if the output is short.
+  const outputBytes = Math.min(Buffer.byteLength(output ?? ''), MAX_ANSWER_BYTES / 2)
+  const heading = '(stderr)\n'
+  return withOutput(output, heading + lastLines(errors, MAX_ANSWER_BYTES - outputBytes - heading.length - 1))
+}
+
+const wentWrong = ({ status, exitstatus, timedOut }: JobState) =>
+  hasEnded(status) && (exitstatus !== 0 || timedOut === true)
+
+function throwNotKept(what: string): never {
+  throw new Error(`no output is kept: set ${what}`)
+}
+
+/** Puts as much output before `ending` as fits into an answer. */
+function withOutput(output: string | undefined, ending: string): string {
+  const lines = lastLines(output ?? '', MAX_ANSWER_BYTES - Buffer.byteLength(ending) - 1)
+  return lines === '' ? ending : `${lines}\n${ending}`
+}
+
+/** The end of a file, after `offset`. Returns `undefined` for something that keeps no output, such as a pipe. */
+function readEnd(path = '/dev/null', offset = 0): string | undefined {
+  const stats = statSync(path, { throwIfNoEntry: false })
+  if (stats === undefined) return '' // The first run creates the file.
+  if (!stats.isFile()) return undefined
+  const { size } = stats
+  // If the file has shrunk since the job started, logrotate has probably emptied it.
   const position = Math.max(offset > size ? 0 : offset, size - MAX_READ_BYTES)
   const bytes = Buffer.alloc(size - position)
   const file = openSync(path, 'r')
   try {
-    return lastLines(printable(bytes.toString('utf8', 0, readSync(file, bytes, { position }))))
+    return printable(bytes.toString('utf8', 0, readSync(file, bytes, { position })))
   } finally {
     closeSync(file)
   }
 }
 
-/** Removes control characters. A `\r` becomes a line end, because programs print `\r` to overwrite their progress. */
+/** Removes control characters. A `\r` becomes a line end, because programs print it to overwrite their progress. */
 function printable(text: string): string {
   const lines = stripVTControlCharacters(text).replace(/\r\n?/g, '\n')
   return lines.replace(/(?![\n\t])\p{Cc}/gu, '').trimEnd()
 }
 
-function lastLines(text: string): string {
+/** As many whole lines as fit. If even the last line is too long, it loses its start. */
+function lastLines(text: string, maxBytes = MAX_ANSWER_BYTES): string {
   const bytes = Buffer.from(text)
-  let start = bytes.length - MAX_ANSWER_BYTES
+  let start = bytes.length - maxBytes
   if (start <= 0) return text
   const lineEnd = bytes.indexOf('\n', start - 1)
   if (lineEnd !== -1) return bytes.toString('utf8', lineEnd + 1)

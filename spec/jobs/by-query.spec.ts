@@ -5,7 +5,7 @@ import { jobControl, type AsyncJobOptions, type JobState } from 'serfx/jobs'
 import { askOnce } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, withRuntime } from '../support/run/job-folder'
 import { until } from '../support/time/until'
 
 let folder: JobFolder
@@ -86,6 +86,41 @@ it('restart starts a job that has ended, and says so if the job is still being s
   expect(ask('restart')).toBe('success')
 })
 
+describe.each(['start', 'restart'])('%s', (word) => {
+  it('answers success when the command runs', () => {
+    const { job, ask } = control()
+    expect([ask(word), job.state().status]).toEqual(['success', 'running'])
+  })
+
+  it('answers success for a command that has started, even if it fails at once', () => {
+    expect(control({ command: 'exit 1', timeout: 1 }).ask(word)).toBe('success')
+  })
+
+  it.each<[string, () => Partial<AsyncJobOptions>, RegExp]>([
+    ['the program is missing', () => ({ command: ['nowhere'] }), /^failed: spawn nowhere ENOENT/],
+    ['the log folder is missing', () => ({ stdout: folder.at('logs/out') }), /^failed: ENOENT.*logs\/out'$/],
+    ['cwd is missing', () => ({ cwd: folder.at('app') }), /^failed: ENOENT.*chdir.*app'$/],
+    [
+      'the system refuses the supervisor',
+      () => ({ command: 'x'.repeat(7_000_000) }),
+      /^failed: spawn E2BIG$/,
+    ],
+  ])('answers with the reason if %s', (_when, options, answer) => {
+    expect(control(options()).ask(word)).toMatch(answer)
+  })
+
+  it('answers with the reason if the supervisor ends at once', () => {
+    expect(withRuntime('/bin/false', () => control().ask(word))).toMatch(
+      /^failed: the command was not started/,
+    )
+  })
+})
+
+it('start does not answer with the error of the last run', () => {
+  control({ command: ['nowhere'] }).ask('start')
+  expect([control().ask('start'), control().ask('restart')]).toEqual(['failed', 'success'])
+})
+
 it('restart never deletes a file that is not the state of a job', () => {
   writeFileSync(folder.at('state.json'), 'a dump\n')
   const { ask } = control()
@@ -95,8 +130,8 @@ it('restart never deletes a file that is not the state of a job', () => {
 
 it('help and an empty payload are answered with the words, and an unknown word with failed', () => {
   const { job, ask } = control()
-  for (const text of ['', ' \n', 'help']) expect(ask(text)).toMatch(/start, stop, .*check/)
-  for (const text of ['dance', 'START', 'start now', 'toString']) expect(ask(text)).toBe('failed')
+  for (const text of ['', ' \n', 'help', '\ufeffHelp\r\n']) expect(ask(text)).toMatch(/start, stop, .*check/)
+  for (const text of ['dance', 'start now', 'toString']) expect(ask(text)).toBe('failed')
   expect([ask('status'), job.state()]).toEqual(['{"status":"absent"}', { status: 'absent' }])
 })
 
@@ -155,10 +190,70 @@ describe('tail', () => {
   })
 
   it('says why there is no output', () => {
-    const answers = [undefined, '/dev/null', folder.at('none')].map((stdout) =>
-      control({ stdout }).ask('tail'),
-    )
+    const answers = [undefined, '/dev/null'].map((stdout) => control({ stdout }).ask('tail'))
     const unset = 'failed: no output is kept: set the option `stdout` to a file'
-    expect(answers).toEqual([unset, unset, expect.stringMatching(/^failed: ENOENT/)])
+    expect(answers).toEqual([unset, unset])
+  })
+
+  it('gives no output before the first run', () => {
+    expect(control({ stderr: folder.at('err') }).ask('tail')).toBe('(no output)')
+  })
+
+  it('says why the command could not be started', () => {
+    const { ask } = control({ stdout: folder.at('logs/out') })
+    ask('start')
+    expect(ask('tail')).toMatch(/^\(the command could not be started: ENOENT.*logs\/out'\)$/)
+  })
+})
+
+describe('tail of a job that has ended', () => {
+  async function tailAfter(command: string, options: Partial<AsyncJobOptions> = {}): Promise<string> {
+    const { job, ask } = control({ command, stderr: folder.at('err'), ...options })
+    ask('restart')
+    await ended(job)
+    return ask('tail')
+  }
+  const PRINT = 'echo result; echo problem >&2'
+
+  it.each([
+    ['exit 2', 'result\n(stderr)\nproblem'],
+    ['kill -KILL $$', 'result\n(stderr)\nproblem'],
+    ['exit 0', 'result'],
+  ])('adds the errors only if it went wrong: %s', async (end, answer) => {
+    expect(await tailAfter(`${PRINT}; ${end}`)).toBe(answer)
+  })
+
+  it('says that errors are not kept without the option stderr, and keeps them out of stdout', async () => {
+    const answer = await tailAfter(`${PRINT}; exit 2`, { stderr: undefined })
+    expect(answer).toBe('result\n(errors are not kept: set the option `stderr` to a file)')
+    expect(folder.read('out')).toBe('result\n')
+  })
+
+  it('gives the errors without the option stdout, and names both options if neither is set', async () => {
+    expect(await tailAfter(`${PRINT}; exit 2`, { stdout: undefined })).toBe('(stderr)\nproblem')
+    expect(await tailAfter('exit 2', { stdout: undefined, stderr: undefined })).toBe(
+      'failed: no output is kept: set the options `stdout` and `stderr` to files',
+    )
+  })
+
+  it('gives the errors once if both options name the same file', async () => {
+    expect(await tailAfter(`${PRINT}; exit 2`, { stderr: folder.at('out') })).toBe('result\nproblem')
+  })
+
+  it('leaves out the errors of earlier runs', async () => {
+    await tailAfter(`${PRINT}; exit 2`)
+    expect(await tailAfter('echo again; exit 2')).toBe('again')
+    expect(control().job.state()).not.toHaveProperty('stderrOffset')
+  })
+
+  it.each([
+    ['both are long', 'seq 1000; seq 2000 >&2', /\n1000\n\(stderr\)\n[\d\n]{400,420}\n2000$/],
+    ['the output is long', 'seq 1000; echo problem >&2', /\n1000\n\(stderr\)\nproblem$/],
+    ['the errors are long', 'echo result; seq 2000 >&2', /^result\n\(stderr\)\n[\d\n]+\n2000$/],
+  ])('fills the answer if %s', async (_when, command, expected) => {
+    const answer = await tailAfter(`${command}; exit 1`)
+    expect(answer).toMatch(expected)
+    expect(answer.length).toBeGreaterThan(830)
+    expect(answer.length).toBeLessThanOrEqual(840)
   })
 })

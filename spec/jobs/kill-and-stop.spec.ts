@@ -104,7 +104,9 @@ it('timeout stops the command, and the state says so, but not if it was stopped 
   const { job: late } = await up({ ...options, state: folder.at('late.json') }, 'late')
   await until('its time is over', () => jobControl(late)({ text: 'check' }).includes('being stopped'))
   writeFileSync(folder.at('go'), '')
-  expect(await ended(late)).toMatchObject({ exitstatus: 3, timedOut: true })
+  const error = 'the job was stopped after its timeout of 3000 ms'
+  expect(await ended(late)).toMatchObject({ exitstatus: 3, timedOut: true, error })
   expect(await ended(stopped)).toMatchObject({ exitstatus: 3 })
   expect(stopped.state()).not.toHaveProperty('timedOut')
+  expect(stopped.state()).not.toHaveProperty('error')
 })

@@ -71,7 +71,11 @@ it.each([
 
 describe('a job is failed, and says why,', () => {
   it.each<[string, Partial<AsyncJobOptions>, string]>([
-    ['if the command is not found', { command: ['nowhere'] }, 'spawn nowhere ENOENT'],
+    [
+      'if the command is not found',
+      { command: ['nowhere'] },
+      'spawn nowhere ENOENT: the program was not found',
+    ],
     ['if the command is not a program', { command: ['./plain'] }, 'spawn ./plain EACCES'],
     ['if cwd does not exist', { cwd: '@/nowhere' }, 'ENOENT: no such file or directory, chdir'],
     [
