@@ -6,6 +6,7 @@
 // key).
 import { connect } from 'serfx'
 import { map } from 'rxjs'
+import { hostAndPort } from './terminal/host-and-port'
 import { printError } from './terminal/print-error'
 import { printable } from './terminal/printable'
 
@@ -17,7 +18,7 @@ const options = {
 }
 
 connect(options, ({ host, port, stats }) =>
-  stats().pipe(map(({ agent }) => `${host}:${port} is ${printable(agent.name)}`)),
+  stats().pipe(map(({ agent }) => `${hostAndPort(host, port)} is ${printable(agent.name)}`)),
 ).subscribe({
   next: (line) => console.log(line),
   // An RpcError has the code INVALID_AUTH_TOKEN if the key is wrong, and AUTH_REQUIRED if there is none.

@@ -19,8 +19,10 @@ const response$ = new Observable<string>((subscriber) => {
     subscriber.next(`${response.socket.remoteAddress ?? ''} ${response.statusCode ?? ''}`)
     response.resume().once('end', () => subscriber.complete())
   })
-  request.once('error', ({ message }) => {
-    subscriber.next(message)
+  request.once('error', (error) => {
+    // If Node has tried several members, its error has no message, but an error for each of them.
+    const errors = error instanceof AggregateError ? (error.errors as Error[]) : [error]
+    subscriber.next(errors.map(({ message }) => message).join(', '))
     subscriber.complete()
   })
 })

@@ -6,6 +6,7 @@
 //
 //   SERF_RPC_ADDR=10.0.0.1:7373 SERF_RPC_AUTH=secret npx tsx examples/members.ts
 import { connect } from 'serfx'
+import { hostAndPort } from './terminal/host-and-port'
 import { printError } from './terminal/print-error'
 import { table } from './terminal/table'
 
@@ -19,7 +20,7 @@ connect(({ members }) => members()).subscribe({
   next: (members) => {
     const rows = members.map(({ name, addr, port, status, tags }) => [
       name,
-      `${addr}:${port}`,
+      hostAndPort(addr, port),
       status,
       tagList(tags),
     ])

@@ -114,3 +114,23 @@ it('http-by-name.ts prints which member has answered, or why none has', async ()
   expect((await unknown.succeeded()).join()).toContain('ENOTFOUND db.role.serf')
   server.close()
 })
+
+it('members.ts puts an IPv6 address in brackets', async () => {
+  await using agent = await TestAgent.start({ members: [{ name: 'six', addr: 'fd00::1', port: 7946 }] })
+  const options = { agent: { host: agent.host, port: agent.port, authKey: undefined } }
+  await using program = Program.example('members.ts', [], options)
+  expect((await program.succeeded()).join('\n')).toMatch(/^six +\[fd00::1\]:7946 +alive/m)
+})
+
+it('http-by-name.ts names each member if all of them refuse the connection', async () => {
+  const members = ['127.0.0.22', '127.0.0.23'].map((addr) => ({ name: addr, addr, tags: { role: 'api' } }))
+  await using agent = await TestAgent.start({ members })
+  // The agent has this port on 127.0.0.1 only, so no other program can listen at it on all addresses.
+  const { host, port } = agent
+  const args = [`http://api.role.serf:${port}/`, '1']
+  await using program = Program.example('http-by-name.ts', args, {
+    agent: { host, port, authKey: undefined },
+  })
+  const [line = ''] = await program.succeeded()
+  expect(line.split(', ').sort()).toEqual(members.map(({ addr }) => `connect ECONNREFUSED ${addr}:${port}`))
+})
