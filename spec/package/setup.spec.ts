@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process'
+import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,18 +12,44 @@ const PROGRAMS = {
   install: 'echo "install $*" >>"$CALLS"',
 }
 
-it('scripts/setup installs the program serf, but not the package, which would start an agent', () => {
+/** Runs scripts/setup with only these programs and `PROGRAMS` in its PATH. */
+function setup(args: string[], programs: Record<string, string> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'serfx-setup-'))
-  for (const [name, script] of Object.entries(PROGRAMS))
+  for (const [name, script] of Object.entries({ ...PROGRAMS, ...programs }))
     writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
-  for (const name of ['mktemp', 'rm']) symlinkSync(join('/bin', name), join(folder, name))
-  const calls = join(folder, 'calls')
-  execFileSync(join(__dirname, '../../scripts/setup'), ['serf'], { env: { PATH: folder, CALLS: calls } })
-  expect(readFileSync(calls, 'utf8').trim().split('\n')).toEqual([
-    'apt-get update',
-    'apt-get download serf',
-    'apt-get satisfy -y libc6',
-    'install -D serf/usr/bin/serf /usr/local/bin/serf',
-  ])
+  for (const name of ['mktemp', 'rm', 'sed']) symlinkSync(join('/bin', name), join(folder, name))
+  const env = { PATH: folder, CALLS: join(folder, 'calls') }
+  writeFileSync(env.CALLS, '')
+  const { status, stdout, stderr } = spawnSync(join(__dirname, '../../scripts/setup'), args, {
+    env,
+    encoding: 'utf8',
+  })
+  const calls = readFileSync(env.CALLS, 'utf8').split('\n').slice(0, -1)
   rmSync(folder, { recursive: true })
+  return { status, stdout, stderr, calls }
+}
+
+const INSTALL_SERF = [
+  'apt-get update',
+  'apt-get download serf',
+  'apt-get satisfy -y libc6',
+  'install -D serf/usr/bin/serf /usr/local/bin/serf',
+]
+
+it('scripts/setup installs the program serf, but not the package, which would start an agent', () => {
+  expect(setup(['serf'])).toMatchObject({ status: 0, calls: INSTALL_SERF })
+})
+
+describe('on a machine that allows no namespaces', () => {
+  const programs = { unshare: 'exit 1', haproxy: '', shellcheck: '', chromium: '' }
+
+  it('scripts/setup --missing lists them, so that npm test skips the specs on hosts', () => {
+    expect(setup(['--missing'], programs)).toMatchObject({ status: 0, stdout: 'serf namespaces\n' })
+  })
+
+  it('scripts/setup installs the programs and then fails, so that CI does not skip these specs', () => {
+    const stderr = expect.stringContaining('cannot make namespaces')
+    expect(setup([], programs)).toMatchObject({ status: 1, stderr, calls: INSTALL_SERF })
+    expect(setup([], { ...programs, serf: '' })).toMatchObject({ status: 1, stderr, calls: [] })
+  })
 })

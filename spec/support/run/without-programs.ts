@@ -1,7 +1,7 @@
 import type { Circus } from '@jest/types'
 import { TestEnvironment } from 'jest-environment-node'
 
-/** The programs that scripts/test did not find. */
+/** The programs that scripts/test did not find, and `namespaces` if this machine does not allow them. */
 const MISSING = (process.env['MISSING_PROGRAMS'] ?? '').split(' ').filter(Boolean)
 
 /**
@@ -22,10 +22,14 @@ export default class WithoutPrograms extends TestEnvironment {
   }
 }
 
-/** What Node says of a program that is missing, and what Playwright says of a browser. */
+/** What Node and the shell say of a missing program, Playwright of a browser, and spec/support/hosts of namespaces. */
 function isMissing(error: Circus.TestError): boolean {
   const text = String(error)
   return MISSING.some((program) =>
-    new RegExp(`(spawn|executable doesn't exist at) (\\S*/)?${program}\\b`).test(text),
+    [
+      `(spawn|executable doesn't exist at) (\\S*/)?${program}\\b`,
+      `\\b${program}: (command )?not found`,
+      `cannot make ${program}`,
+    ].some((pattern) => new RegExp(pattern).test(text)),
   )
 }
