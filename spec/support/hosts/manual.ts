@@ -12,6 +12,17 @@ const MARKS = {
   'ask.mjs': ".query('kernel'",
   'upcase.mjs': '// upcase.mjs',
   'backup.mjs': '// backup.mjs',
+  'peers.mjs': '// peers.mjs',
+  'graceful-shutdown.mjs': '// graceful-shutdown.mjs',
+  'wait-for-members.mjs': '// wait-for-members.mjs',
+  'retry-join.mjs': '// retry-join.mjs',
+  'prometheus-targets.mjs': '// prometheus-targets.mjs',
+  'failed.mjs': '// failed.mjs',
+  'rolling-restart.mjs': '// rolling-restart.mjs',
+  'announce.mjs': '// announce.mjs',
+  'rotate-key.mjs': '// rotate-key.mjs',
+  'through-tls.mjs': '// through-tls.mjs',
+  'restart-handler.json': '"query:restart=',
   'serf.json': '"keyring_file":',
 }
 
@@ -32,3 +43,9 @@ export function fromManual(name: keyof typeof MARKS): string {
 /** Moves the absolute paths in a text of the manual into the folder of a host. */
 export const withPathsOf = ({ folder }: Host, text: string): string =>
   text.replace(/\/(?:etc|opt|var)\//g, (path) => folder + path)
+
+/** Replaces a piece of a program, such as a long timeout. Throws if the program no longer has that piece. */
+export function replaced(code: string, piece: string, replacement: string): string {
+  if (!code.includes(piece)) throw new Error(`this program does not contain ${piece}:\n${code}`)
+  return code.replace(piece, () => replacement)
+}

@@ -1,0 +1,79 @@
+import { serfMembers, startCluster } from '../support/hosts/cluster'
+import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import type { Family, Host } from '../support/hosts/host'
+import { fromManual } from '../support/hosts/manual'
+
+jest.setTimeout(SPEC_TIMEOUT)
+
+/** Sends about 20 requests a second, and prints the address that has answered each, or the error. */
+const caller = (setUp: string, target: string): string => `
+  import { get } from 'node:http'
+  import { setTimeout as sleep } from 'node:timers/promises'
+  import { createClient } from 'serfx'
+  ${setUp}
+  for (let count = 0; ; count++) {
+    const outcome = await new Promise((resolve) => {
+      get(${target}, (response) => {
+        const { remoteAddress } = response.socket
+        response.resume().on('end', () => resolve(remoteAddress)).on('error', resolve)
+      }).on('error', resolve)
+    })
+    console.log(String(outcome))
+    await sleep(50)
+  }`
+
+/** Takes turns among the peers that peers.mjs has printed last. */
+const BY_LIST = caller(
+  `import { createInterface } from 'node:readline'
+  let peers = []
+  createInterface(process.stdin).on('line', (line) => {
+    if (line.startsWith('peers:')) peers = line.match(/http\\S+/g) ?? []
+  })
+  while (peers.length === 0) await sleep(50)`,
+  'peers[count % peers.length]',
+)
+
+const byLookup = (options: string): string =>
+  caller('const { lookup } = createClient()', `'http://api.role.serf:8080/', { lookup, ${options} }`)
+
+/** Waits until the agent of `observer` lists the service of `host`. */
+const registered = (observer: Host, host: Host): Promise<void> =>
+  eventually(async () => {
+    const member = (await serfMembers(observer)).find(({ name }) => name === host.name)
+    expect(member?.tags).toEqual({ role: 'api', port: '8080' })
+  })
+
+it.concurrent.each<Family>([4, 6])(
+  'graceful shutdown loses no request from another host, with IPv%i',
+  async (family) => {
+    await using network = await startCluster(3, { family })
+    const [stopping, staying, calling] = [network.host(1), network.host(2), network.host(3)]
+    const service = stopping.node(fromManual('graceful-shutdown.mjs'))
+    await registered(calling, stopping)
+    // There is only one service so far, so the connection that is kept alive goes to the one that will stop.
+    const keepingAlive = calling.node(byLookup(''))
+    const callers = [keepingAlive, calling.node(byLookup('agent: false'))]
+    for (const each of callers) await each.printed(`${stopping.address}\n`)
+
+    staying.node(fromManual('graceful-shutdown.mjs'))
+    await registered(calling, staying)
+    // peers.mjs registers its own host too, so it runs beside a service.
+    staying.write('peers.mjs', fromManual('peers.mjs'))
+    staying.write('caller.mjs', BY_LIST)
+    const byList = staying.run(['sh', '-c', 'node peers.mjs | node caller.mjs'])
+    for (const { address } of [stopping, staying]) await byList.printed(`${address}\n`)
+    callers.push(byList)
+
+    service.signal('SIGTERM')
+    // A connection that is still open when the server closes could be cut just as a request is on its way.
+    await keepingAlive.printed(`${staying.address}\n`)
+    const stillServes = `console.log((await fetch('http://${stopping.urlHost}:8080/')).status)`
+    expect(await calling.node(stillServes).succeeded()).toEqual(['200'])
+    await service.succeeded()
+    for (const each of callers) {
+      await each.printed(new RegExp(`^(.*\\n){${each.lines.length + 10}}`))
+      expect(each.lines.filter((line) => line !== stopping.address && line !== staying.address)).toEqual([])
+      expect(each.lines.at(-1)).toBe(staying.address)
+    }
+  },
+)

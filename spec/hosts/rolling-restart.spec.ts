@@ -1,0 +1,61 @@
+import { PATH } from '../support/hosts/child'
+import { type Config, startCluster } from '../support/hosts/cluster'
+import { SPEC_TIMEOUT } from '../support/hosts/eventually'
+import type { Host } from '../support/hosts/host'
+import { fromManual, replaced } from '../support/hosts/manual'
+import type { Network } from '../support/hosts/network'
+
+jest.setTimeout(SPEC_TIMEOUT)
+
+/** Stands in for systemd's program, in the PATH of the agent. */
+const setSystemctl = (host: Host, script: string): string =>
+  host.write('bin/systemctl', `#!/bin/sh\n${script}\n`)
+const NOTE_RESTART = 'echo "$*" >>restarts'
+
+/** Hosts with the handler of the recipe. */
+const startWebHosts = (size: number): Promise<Network> =>
+  startCluster(size, {
+    config: (host) => {
+      host.write('restarts', '')
+      setSystemctl(host, NOTE_RESTART)
+      host.env['PATH'] = `${host.folder}/bin:${PATH}`
+      return JSON.parse(fromManual('restart-handler.json')) as Config
+    },
+  })
+
+const restartsOf = (host: Host): number => host.read('restarts').split('restart api\n').length - 1
+
+/** The recipe, with less time to wait for an answer that does not come. */
+const impatient = (): string => replaced(fromManual('rolling-restart.mjs'), '60_000', '8_000')
+
+it.concurrent(
+  'a rolling restart asks a node once more if no answer comes, and then ends with status 1',
+  async () => {
+    await using network = await startWebHosts(2)
+    const [here, silent] = [network.host(1), network.host(2)]
+    // The agent sends no answer for a script that a signal has ended.
+    setSystemctl(silent, `${NOTE_RESTART}; kill $PPID`)
+    const program = here.node(impatient())
+    expect(await program.ended()).toBe(1)
+    expect(program.stderr).toMatch(new RegExp(`^stopped.*${silent.name}.*\n$`))
+    expect(restartsOf(silent)).toBe(2)
+  },
+)
+
+it.concurrent(
+  'a rolling restart stops with status 1 at the first node that fails, or if there is no node',
+  async () => {
+    await using network = await startWebHosts(2)
+    const here = network.host(1)
+    for (const host of network.hosts)
+      setSystemctl(host, `${NOTE_RESTART}; echo Job for api.service failed. >&2; exit 1`)
+    const failing = here.node(fromManual('rolling-restart.mjs'))
+    expect(await failing.ended()).toBe(1)
+    expect(failing.stderr).toContain('says Job for api.service failed.')
+    expect(network.hosts.map(restartsOf).sort()).toEqual([0, 1])
+
+    const nobody = here.node(replaced(fromManual('rolling-restart.mjs'), "role: 'web'", "role: 'wbe'"))
+    expect(await nobody.ended()).toBe(1)
+    expect(nobody.stderr).toContain('no alive member')
+  },
+)
