@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import { TextDecoder } from 'node:util' // jest's environment `jsdom` has no global one.
 import { isBytes, shown } from './support/arguments'
 
 /** The payload of an event, a query or a response. Strings are sent as UTF-8. */

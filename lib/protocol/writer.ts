@@ -22,6 +22,13 @@ const packr = new Packr({
   useToJSON: false,
 })
 
+// msgpackr recognizes bytes with `instanceof`, and would write others as a map. In jest's environment `jsdom`, a Buffer
+// extends Node's own `Uint8Array`, which is not the global one.
+const NodeUint8Array = (Object.getPrototypeOf(Buffer.prototype) as Uint8Array).constructor
+if (NodeUint8Array !== Uint8Array) {
+  addExtension({ Class: NodeUint8Array, write: (bytes: Uint8Array) => new Uint8Array(bytes) })
+}
+
 /** Encodes messages, and joins their bytes. */
 export function encodeAll(messages: readonly WireValue[]): Buffer {
   const bytes = packAll(messages)

@@ -1,3 +1,4 @@
+import { deserialize, serialize } from 'node:v8'
 import {
   checkInteger,
   checkOneOf,
@@ -60,8 +61,8 @@ export class Fault {
    */
   reply(reply: { error: string; body?: unknown }): this {
     const { error, body } = checkOptions(reply, { error: true, body: true }, 'a reply')
-    // `structuredClone` throws for a value that cannot be sent, such as a function.
-    const copy = structuredClone(body) as WireValue | undefined
+    // This throws for a value that cannot be sent, such as a function. jsdom has no `structuredClone`.
+    const copy = deserialize(serialize(body)) as WireValue | undefined
     this.action.reply = { error: checkString(error, 'the error of a reply'), body: copy }
     return this
   }
