@@ -5,6 +5,7 @@ import { createClient, type Client } from 'serfx'
 import type * as Testing from 'serfx/testing'
 import { TestAgent } from 'serfx/testing'
 import { failureOf } from '../support/observe/failure'
+import { requestBytes, WireConnection } from '../support/wire/wire-connection'
 
 describe.each(['before', 'after'])("jest's fake timers, installed %s the agent starts", (when) => {
   let agent: TestAgent
@@ -62,5 +63,26 @@ it("jest's fake timers, installed before serfx is loaded, delay nothing either",
   const members$ = connect({ port: agent.port, authKey: '' }, (connection) => connection.members())
   await expect(rxjs.firstValueFrom(members$)).resolves.toHaveLength(1)
   await agent.stop()
+  jest.useRealTimers()
+})
+
+it('a TestAgent has no timer that would make fake timers jump far ahead', async () => {
+  jest.useFakeTimers()
+  await using agent = await TestAgent.start({ members: [{ name: 'db-1' }] })
+  using wire = await WireConnection.open(agent)
+  agent.faults.next('members').silence()
+  const arrived = firstValueFrom(agent.requests$.pipe(filter(({ command }) => command === 'members')))
+  wire.send(requestBytes('handshake', 1, { Version: 1 }))
+  wire.send(requestBytes('stream', 2, { Type: '*' }))
+  wire.send(requestBytes('monitor', 3, { LogLevel: 'debug' }))
+  wire.send(requestBytes('query', 4, { Name: 'load' }))
+  wire.send(requestBytes('members', 5))
+  await arrived
+  agent.fail('db-1')
+  const answer = agent.query('load')
+  const start = Date.now()
+  jest.runAllTimers()
+  expect(Date.now() - start).toBe(500)
+  expect(await answer).toBeUndefined()
   jest.useRealTimers()
 })

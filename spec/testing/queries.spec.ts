@@ -1,8 +1,11 @@
+import { once } from 'node:events'
 import { type Connection, type QueryOptions, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { opened } from '../support/agents/opened'
 import { listening } from '../support/observe/recording'
 import { valuesOf } from '../support/observe/values'
+import { unpack, unpackAll } from '../support/wire/unpack'
+import { requestBytes, WireConnection } from '../support/wire/wire-connection'
 
 describe('queries of a TestAgent', () => {
   let agent: TestAgent
@@ -65,6 +68,16 @@ describe('queries of a TestAgent', () => {
     using stream = await listening(connection, connection.stream('query:who').pipe(respond(() => 'a client')))
     expect(await answersTo('who')).toEqual(['self: its handler'])
     await stream.find('the query')
+  })
+
+  it('are answered only after the client has read the reply, as by a real agent', async () => {
+    agent.onQuery('who', ({ node }) => node)
+    using wire = await WireConnection.greeted(agent)
+    const firstChunk = once(wire.socket, 'data') as Promise<[Buffer]>
+    wire.send(requestBytes('query', 2, { Name: 'who', RequestAck: true, FilterNodes: ['db-1'] }))
+    expect(unpackAll((await firstChunk)[0]).values).toEqual([{ Error: '', Seq: 2 }])
+    const [, , ack, , response] = (await wire.received(5)).map(unpack)
+    expect([ack, response]).toMatchObject([{ Type: 'ack' }, { Type: 'response' }])
   })
 
   it('end with the records from nobody that a test asks for, which a client skips', async () => {

@@ -17,7 +17,7 @@ const QUERY_DEFAULTS = {
 
 export const queryCommands = {
   /** Asks the nodes that the filters select. */
-  query: command(QUERY_DEFAULTS, ({ agent, reply }, body) => {
+  query: command(QUERY_DEFAULTS, ({ agent, client, reply }, body) => {
     const { Name, Payload, RequestAck, RelayFactor, Timeout, FilterNodes, FilterTags } = body
     const { visibleCluster, options } = agent
     const message = agent.nextQuery({
@@ -31,6 +31,8 @@ export const queryCommands = {
     const refusal = queryRefusal(message, options.querySizeLimit)
     reply(refusal ?? '')
     if (refusal !== undefined) return
+    // A real agent sends its reply before it has any answer, and programs with node-serf may begin to listen only then.
+    client.pause()
     const send = (Type: 'ack' | 'response' | 'done', From: string, answer: Buffer | null) =>
       reply('', { From, Payload: answer, Type })
     visibleCluster.queryTime++

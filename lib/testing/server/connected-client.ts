@@ -7,6 +7,9 @@ import type { PendingQuery } from '../cluster/pending-query'
 /** The agent drops events for a client that has more than this to read. */
 const MAX_UNREAD_BYTES = 1024 * 1024
 
+/** Marks a place in the unsent bytes at which the agent waits until the client has read. */
+const PAUSE = new Uint8Array(0)
+
 export type Seq = number | bigint
 
 /** A stream of events or, if `filter` is `undefined`, a monitor of the log. */
@@ -26,6 +29,7 @@ export class ConnectedClient {
   readonly closed$ = new Subject<void>()
   private readonly unsent: Uint8Array[] = []
   private sending: Promise<void> | undefined
+  private isEnding = false
 
   constructor(
     readonly socket: Socket,
@@ -38,14 +42,25 @@ export class ConnectedClient {
     socket.on('error', () => undefined)
   }
 
+  /** Whether the agent still serves the client. */
+  get isOpen(): boolean {
+    return this.socket.writable && !this.isEnding
+  }
+
   /** Whether the client reads so slowly that the agent drops events for it. */
   get isBehind(): boolean {
     return this.socket.writableLength > MAX_UNREAD_BYTES
   }
 
   send(bytes: Uint8Array): void {
+    if (!this.isOpen) return
     this.unsent.push(bytes)
     this.sending ??= this.flush()
+  }
+
+  /** Lets the client read everything that has been sent so far, before it gets more. */
+  pause(): void {
+    this.send(PAUSE)
   }
 
   /** Resolves when all bytes have been passed to the operating system. */
@@ -56,6 +71,7 @@ export class ConnectedClient {
 
   /** Ends the connection after everything that is still to be sent. */
   async end(how: Ending): Promise<void> {
+    this.isEnding = true
     await this.sending
     if (how === 'fin') this.socket.destroySoon()
     else {
@@ -75,12 +91,14 @@ export class ConnectedClient {
   private async flush(): Promise<void> {
     await Promise.resolve()
     while (this.unsent.length > 0 && this.socket.writable) {
-      const bytes = Buffer.concat(this.unsent.splice(0))
+      const pauseAt = this.unsent.indexOf(PAUSE)
+      const bytes = Buffer.concat(this.unsent.splice(0, pauseAt < 0 ? Infinity : pauseAt + 1))
       const size = this.faults.bytesPerPiece ?? bytes.length
       for (let at = 0; at < bytes.length; at += size) {
         this.socket.write(bytes.subarray(at, at + size))
         if (size < bytes.length) await afterReading()
       }
+      if (pauseAt >= 0) await afterReading()
     }
     this.sending = undefined
   }

@@ -71,9 +71,7 @@ export class AgentServer {
   }
 
   private get streams(): Stream[] {
-    return [...this.clients]
-      .filter(({ socket }) => socket.writable)
-      .flatMap((client) => [...client.streams.values()])
+    return [...this.clients].filter(({ isOpen }) => isOpen).flatMap((client) => [...client.streams.values()])
   }
 
   private accept(socket: Socket): void {

@@ -71,7 +71,7 @@ export class Session {
   }
 
   private async carryOut(request: ReceivedRequest): Promise<void> {
-    if (!this.client.socket.writable) return
+    if (!this.client.isOpen) return
     const { seq, body } = request
     const refusal = this.refusalOf(request.command)
     if (refusal !== undefined) {
