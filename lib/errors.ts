@@ -112,3 +112,11 @@ export class ProtocolError extends SerfError {
 export class HandlerError extends SerfError {
   override readonly name = 'HandlerError'
 }
+
+/** Whether the error says that its command was never sent. @internal */
+export const isUnsent = (error: unknown): error is SerfError =>
+  error instanceof SerfError && error.notSent === true
+
+/** Adds `notSent` to an error of serfx. The error must belong to one command alone. @internal */
+export const markUnsent = <E>(error: E): E =>
+  error instanceof SerfError ? Object.assign(error, { notSent: true }) : error

@@ -1,3 +1,4 @@
+import { addressOf } from '../support/address'
 import {
   checkBoolean,
   checkInteger,
@@ -71,6 +72,10 @@ const CLIENT_DEFAULTS = {
 export interface ResolvedClientOptions {
   /** The options of the connection to each address. */
   readonly connections: readonly [ResolvedOptions, ...ResolvedOptions[]]
+  /** Each as `host:port`. */
+  readonly addresses: readonly string[]
+  /** All addresses as one text, for messages. */
+  readonly addressText: string
   readonly backoff: BackoffLimits
   /** 0 means that the client does not reconnect. */
   readonly maxRetries: number
@@ -97,8 +102,12 @@ export function resolveClientOptions(given: ClientOptions, env = process.env): R
       'the option waitOnFirstConnect needs reconnects: leave out reconnect: false and maxRetries: 0',
     )
   }
+  const connections = resolveConnections(options, env)
+  const addresses = connections.map(({ address }) => addressOf(address))
   return {
-    connections: resolveConnections(options, env),
+    connections,
+    addresses,
+    addressText: addresses.join(', '),
     backoff: {
       initialDelay: checkMilliseconds(initialDelay, 0, 'the option reconnect.initialDelay'),
       maxDelay: checkMilliseconds(maxDelay, 0, 'the option reconnect.maxDelay'),

@@ -8,32 +8,43 @@ import {
   of,
   retry,
   Subject,
+  takeUntil,
   throwError,
 } from 'rxjs'
 import { checkOptions, shown } from '../support/arguments'
 import { inSubscriberContext } from '../support/async-context'
-import { systemClock } from '../support/clock'
+import { type Clock, systemClock } from '../support/clock'
 import { Commands } from '../commands/commands'
-import { erringAs } from '../connection/connection-errors'
+import { nameInErrors } from '../connection/connection-errors'
 import { type SerfError, TimeoutError } from '../errors'
 import type { Member } from '../members/member'
 import type { Call, Steps } from '../protocol/call'
-import { type ClientOptions, resolveClientOptions } from './client-options'
+import { type ClientOptions, type ResolvedClientOptions, resolveClientOptions } from './client-options'
 import { Dispatcher } from './running/dispatcher'
 import { type DrainCommand, drainTimeout } from './ending/drain'
 import { dropsInLog, type Gap, gapsOf } from './running/gaps'
-import { checkedTags, type KeepTagsOptions, keepTagsOf } from './tags/keep-tags'
+import { checkedTags, KEPT_TAGS_QUERY, type KeepTagsOptions, keepTagsOf } from './tags/keep-tags'
 import { currentHosts } from './members/host-names'
-import { sharedLeave } from './ending/leave'
+import { Lifecycle } from './ending/lifecycle'
+import { OwedAnswers } from './ending/owed-answers'
+import { ConnectionUsers } from './reconnecting/connection-users'
+import { traceGap } from '../connection/tracing'
 import { lookupOf } from './members/lookup'
 import type { MembershipOptions } from './members/membership'
 import { type NearestOptions, type Neighbour, nearestOf } from './members/nearest'
 import { NodeTags, type Tags } from './tags/node-tags'
 import { selfOf } from './members/self'
-import { SharedConnection, type Runtime } from './reconnecting/shared-connection'
+import { SharedConnection } from './reconnecting/shared-connection'
 import { SharedMemberships } from './members/shared-memberships'
 import { SharedStreams } from './running/shared-streams'
-import type { ClientStatus } from './status'
+import { type ClientStatus, StatusMachine } from './status'
+
+/** Time and randomness, passed in so that specs can control them. */
+interface Runtime {
+  readonly clock: Clock
+  /** From 0 to below 1. */
+  readonly random: () => number
+}
 
 /**
  * A client that outlives its agent. `createClient()` makes one, and so does `new Client()`. It connects at the first
@@ -45,12 +56,13 @@ import type { ClientStatus } from './status'
  * [What happens when things fail](../../docs/reliability.md).
  */
 export class Client extends Commands {
+  private readonly options: ResolvedClientOptions
+  private readonly statusMachine: StatusMachine
+  private readonly lifecycle: Lifecycle
   private readonly connection: SharedConnection
   private readonly dispatcher: Dispatcher
-  private readonly streams: SharedStreams
   private readonly memberships: SharedMemberships
   private readonly nodeTags: NodeTags
-  private readonly leaving$: Observable<void>
 
   /**
    * Emits the current status of the connection (replayed), then each change, and completes after `closed`. Never
@@ -93,26 +105,43 @@ export class Client extends Commands {
   constructor(options?: ClientOptions)
   /** @internal */
   constructor(options: ClientOptions, runtime: Runtime)
-  constructor(options: ClientOptions = {}, runtime: Runtime = { clock: systemClock, random: Math.random }) {
+  constructor(
+    given: ClientOptions = {},
+    { clock, random }: Runtime = { clock: systemClock, random: Math.random },
+  ) {
     super()
-    const { clock } = runtime
-    const resolved = resolveClientOptions(options)
-    this.connection = new SharedConnection(resolved, runtime)
-    this.streams = new SharedStreams(this.connection, clock)
-    this.dispatcher = new Dispatcher(this.connection, this.streams, clock)
-    this.draining$ = inSubscriberContext(this.dispatcher.draining$)
-    this.status$ = inSubscriberContext(this.connection.status$)
-    this.nodeTags = new NodeTags(this.dispatcher, this.connection.status$, clock)
+    const options = resolveClientOptions(given)
+    const { addresses, addressText } = options
+
+    const status = new StatusMachine(addresses)
+    const users = new ConnectionUsers(clock)
+    const answers = new OwedAnswers(users, clock, KEPT_TAGS_QUERY)
+    const lifecycle = new Lifecycle({ addressText, clock, status, users, answers })
+    const { closed$, draining$ } = lifecycle
+    const beginAnswer = answers.begin
+    const connection = new SharedConnection({ options, clock, random, status, users, closed$, beginAnswer })
+    const parts = { options, clock, connection, users, closed$ }
+    const streams = new SharedStreams(parts, answers)
+    const dispatcher = new Dispatcher(parts, lifecycle, streams)
+
+    this.options = options
+    this.statusMachine = status
+    this.lifecycle = lifecycle
+    this.connection = connection
+    this.dispatcher = dispatcher
+    this.nodeTags = new NodeTags(dispatcher, status.status$, clock)
+    this.memberships = new SharedMemberships(dispatcher, connection.reconnected$, clock)
+    this.lookup = lookupOf(
+      currentHosts(this.membership(), options.connections[0].timeout, clock).pipe(nameInErrors('lookup')),
+    )
+    this.status$ = inSubscriberContext(status.status$)
+    this.draining$ = inSubscriberContext(draining$)
+
     const gaps = new Subject<Gap>()
     this.gaps$ = inSubscriberContext(gaps)
-    const drops$ = resolved.watchDrops ? dropsInLog((call) => this.run(call), clock) : EMPTY
-    // Gaps are also traced, so this subscribes even if nobody uses `gaps$`.
-    gapsOf(this.connection, this.streams, drops$).subscribe(gaps)
-    this.leaving$ = sharedLeave(this.dispatcher)
-    this.memberships = new SharedMemberships(this.dispatcher, this.connection.reconnected$, clock)
-    this.lookup = lookupOf(
-      currentHosts(this.membership(), resolved.connections[0].timeout, clock).pipe(erringAs('lookup')),
-    )
+    gaps.subscribe((gap) => traceGap({ addresses, ...gap }))
+    const drops$ = options.watchDrops ? dropsInLog(dispatcher.run, clock) : EMPTY
+    gapsOf(connection, streams.subscribed$, drops$).pipe(takeUntil(closed$)).subscribe(gaps)
   }
 
   /**
@@ -167,12 +196,9 @@ export class Client extends Commands {
    */
   readonly self = (): Observable<Member> =>
     this.runSteps('self', selfOf).pipe(
-      // A timeout is no reason to stop waiting for the first connection, unless the client has given up and is `idle`.
       retry({
         delay: (error: unknown) =>
-          error instanceof TimeoutError && this.connection.awaitsFirst && this.connection.status !== 'idle'
-            ? of('again')
-            : throwError(() => error),
+          error instanceof TimeoutError && this.waitsForFirstConnect ? of('again') : throwError(() => error),
       }),
     )
 
@@ -212,21 +238,20 @@ export class Client extends Commands {
     this.nodeTags.change(set, remove)
 
   /**
-   * Makes the agent leave its cluster and exit, which takes 1 to 2 s, and then ends this client as `close()` does.
-   * Emits `undefined` and completes. Cold, but shared while it is in flight, because a second `leave` makes an agent
-   * drop everything and exit at once. Errors with `RpcError` if the agent could not inform the cluster in time. The
-   * agent exits after such an error too, so the client also ends. The client goes on only if `leave` was never sent.
+   * Makes the agent leave its cluster and exit, which takes a few seconds, and then ends this client as `close()` does.
+   * Emits `undefined` and completes. Nothing is sent until you subscribe, and all subscribers share one command. Once
+   * it has been sent, the client ends even if you unsubscribe or the command fails, because the agent exits anyway.
    * @example
    * leave().subscribe(() => console.log('the agent has left'))
    */
-  override readonly leave = (): Observable<void> => this.leaving$
+  override readonly leave = (): Observable<void> => this.lifecycle.leave(this.dispatcher.run)
 
   /**
    * Ends the client in order, then emits `undefined` and completes:
    * 1. Streams, monitors, memberships and `keepTags` complete at once, so no new queries or events arrive.
-   * 2. The client waits until the queries that have arrived are answered. An answer by the operator {@link respond} may
-   *    take as long as it needs. For any other answer, such as a call of `event.respond()`, the client waits up to 5 s
-   *    after the query has arrived.
+   * 2. The client waits until the queries that have arrived are answered or declined. The function of the operator
+   *    {@link respond} may take as long as it needs. For any other answer, such as a call of `event.respond()`, the
+   *    client waits up to 5 s after the query has arrived.
    * 3. From then on, new commands error with code `CLOSED`. When the commands in flight have ended, the client closes.
    *
    * A second `drain` waits for the same end. Unsubscribing does not stop the drain; `close()` ends the client at once.
@@ -236,14 +261,14 @@ export class Client extends Commands {
    * process.on('SIGTERM', () => drain({ timeout: 20_000 }).subscribe({ error: console.error }))
    */
   // `drainTimeout` needs all arguments, to recognise `switchMap(client.drain)`.
-  readonly drain: DrainCommand = (...given: unknown[]) => this.dispatcher.drain(drainTimeout(given))
+  readonly drain: DrainCommand = (...given: unknown[]) => this.lifecycle.drain(drainTimeout(given))
 
   /**
    * Ends the client. `stream`, `monitor`, `membership`, `keepTags`, `status$` and `gaps$` complete. Commands and
    * queries that still wait for an answer fail with `ConnectionError`, code `CLOSED`, and so does every later
    * subscription of a command or a stream. A second call does nothing.
    */
-  readonly close = (): void => this.dispatcher.close('close()');
+  readonly close = (): void => this.lifecycle.close('close()');
 
   [Symbol.dispose](): void {
     this.close()
@@ -256,12 +281,19 @@ export class Client extends Commands {
 
   /** What `console.log` shows: addresses and status, but no key. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
-    return `Client { ${this.connection.addressText}, ${this.connection.status} }`
+    return `Client { ${this.options.addressText}, ${this.statusMachine.current} }`
   }
 
   /** What `JSON.stringify` shows. */
   toJSON(): { addresses: readonly string[]; status: ClientStatus } {
-    return { addresses: this.connection.addresses, status: this.connection.status }
+    return { addresses: this.options.addresses, status: this.statusMachine.current }
+  }
+
+  /** Whether the client has never been connected, and keeps trying because of `waitOnFirstConnect`. */
+  private get waitsForFirstConnect(): boolean {
+    const { current, wasEverReady } = this.statusMachine
+    const isTrying = current === 'connecting' || current === 'reconnecting'
+    return this.options.waitOnFirstConnect && !wasEverReady && isTrying
   }
 
   /** @internal */

@@ -1,4 +1,6 @@
 import { queueScheduler, ReplaySubject } from 'rxjs'
+import { traceConnection } from '../connection/tracing'
+import type { SerfError } from '../errors'
 
 /**
  * - `idle`: the client is not connected, and does not try to connect.
@@ -12,19 +14,26 @@ export type ClientStatus = 'idle' | 'connecting' | 'ready' | 'reconnecting' | 'c
 /** The status of a client. */
 export class StatusMachine {
   current: ClientStatus = 'idle'
+  wasEverReady = false
   /** The current status, then each transition; completes with `closed`. */
   readonly status$ = new ReplaySubject<ClientStatus>(1)
 
-  constructor() {
+  /** @param addresses Those of the client, for traces. */
+  constructor(private readonly addresses: readonly string[]) {
     this.status$.next('idle')
   }
 
-  transition(to: ClientStatus): void {
-    this.current = to
+  /** @param error Why the connection was lost or could not be made. */
+  moveTo(status: ClientStatus, error?: SerfError): void {
+    if (status === this.current) return
+    const { addresses } = this
+    traceConnection(error === undefined ? { addresses, status } : { addresses, status, error })
+    this.current = status
+    this.wasEverReady ||= status === 'ready'
     // A subscriber may cause the next transition. Then the scheduler first delivers this status to all subscribers.
     queueScheduler.schedule(() => {
-      this.status$.next(to)
-      if (to === 'closed') this.status$.complete()
+      this.status$.next(status)
+      if (status === 'closed') this.status$.complete()
     })
   }
 }

@@ -1,6 +1,6 @@
-import { forkJoin, map, of } from 'rxjs'
+import { forkJoin, map, type Observable, of } from 'rxjs'
 import type { Member, MemberStatus } from '../members/member'
-import type { Steps } from '../protocol/call'
+import type { Run } from '../protocol/call'
 import { membersCall, membersFilteredCall } from '../protocol/calls/members'
 import type { QueryOptions } from '../protocol/calls/queries'
 import { anywherePattern } from '../protocol/patterns'
@@ -15,7 +15,10 @@ export interface Audience {
 }
 
 /** Finds the members that the filters of a query select, according to the agent. Emits once. */
-export function audienceOf({ filterNodes, filterTags = {} }: QueryOptions): Steps<Audience> {
+export function audienceOf({
+  filterNodes,
+  filterTags = {},
+}: QueryOptions): (run: Run) => Observable<Audience> {
   const byTags = Object.keys(filterTags).length > 0
   const selection = byTags ? membersFilteredCall({ tags: filterTags }, anywherePattern) : membersCall()
   if (!filterNodes) {

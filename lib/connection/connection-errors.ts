@@ -1,6 +1,6 @@
 /** The errors of a connection, with messages that say what to do. */
 import { catchError, type MonoTypeOperatorFunction } from 'rxjs'
-import { ConnectionError, ProtocolError, RpcError, SerfError, TimeoutError } from '../errors'
+import { ConnectionError, markUnsent, ProtocolError, RpcError, SerfError, TimeoutError } from '../errors'
 import type { Call } from '../protocol/call'
 import { codeOf } from '../support/system-error'
 
@@ -115,30 +115,29 @@ export function malformedReply(address: string, command: string): ProtocolError 
 }
 
 /**
- * Copies the error of a connection, and puts the name of a command in front of its message. An `RpcError` is not
- * copied, and keeps its message.
+ * Copies the error of a connection, and puts the name of a command in front of its message.
  * @param sent Whether the agent may have received the command. If not, the error gets `notSent: true`.
  */
-export function errorForCommand(command: string, reason: SerfError, { sent } = { sent: true }): SerfError {
+export function errorForCommand(command: string, reason: SerfError, { sent }: { sent: boolean }): SerfError {
   const error = withCommandName(command, reason)
-  return sent ? error : Object.assign(error, { notSent: true as const })
+  return sent ? error : markUnsent(error)
 }
 
 function withCommandName(command: string, reason: SerfError): SerfError {
-  const message = `${command}: ${reason.message}`
-  const options = causedBy(reason.cause)
+  const prefix = `${command}: `
+  const message = reason.message.startsWith(prefix) ? reason.message : prefix + reason.message
+  const options = { ...causedBy(reason.cause), reason: reason.reason }
   if (reason instanceof ConnectionError)
     return new ConnectionError(message, reason.code, reason.address, options)
   if (reason instanceof TimeoutError) return new TimeoutError(message, options)
   if (reason instanceof ProtocolError) return new ProtocolError(message, options)
+  if (reason instanceof RpcError) return new RpcError(message, reason, options)
   return reason
 }
 
 /** Makes each error begin with the command that the user has called, even if an inner command has failed. */
-export const erringAs = <T>(command: string): MonoTypeOperatorFunction<T> =>
+export const nameInErrors = <T>(command: string): MonoTypeOperatorFunction<T> =>
   catchError((error: unknown) => {
     if (!(error instanceof SerfError) || error.message.startsWith(`${command}: `)) throw error
-    // Takes the details, such as `seq`, and the options, such as `cause`, from the same error.
-    if (error instanceof RpcError) throw new RpcError(`${command}: ${error.message}`, error, error)
     throw errorForCommand(command, error, { sent: !error.notSent })
   })

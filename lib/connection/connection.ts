@@ -10,7 +10,7 @@ import { rawCall } from '../protocol/calls/raw'
 import type { Frame } from '../protocol/frame'
 import { Channel } from './channel'
 import { Commands } from '../commands/commands'
-import { erringAs, errorForCommand } from './connection-errors'
+import { nameInErrors, errorForCommand } from './connection-errors'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
 
 /**
@@ -135,7 +135,7 @@ export class Connection extends Commands {
       // `inSubscriberContext` also delays the error until `subscribe` has returned.
       if (endReason)
         return inSubscriberContext(throwError(() => errorForCommand(command, endReason, { sent: false })))
-      return steps((call) => this.run(call)).pipe(erringAs(command))
+      return steps((call) => this.run(call), this.channel.clock).pipe(nameInErrors(command))
     })
   }
 }

@@ -11,15 +11,11 @@ import {
 } from 'rxjs'
 import { TimeoutError } from '../errors'
 import { authCall, handshakeCall } from '../protocol/calls/agent'
-import { Channel } from './channel'
-import { type Clock, systemClock } from '../support/clock'
+import { Channel, type ChannelSettings } from './channel'
 import { connectTimedOut, openTimedOut } from './connection-errors'
 import type { ResolvedOptions } from './connection-options'
 
-interface OpenSettings {
-  readonly clock?: Clock | undefined
-  /** Whether the connection keeps the process alive. Default: true. */
-  readonly ref?: boolean | undefined
+interface OpenSettings extends ChannelSettings {
   /** How long all steps may take together, in ms; 0 is no limit. Default: the option `timeout`. */
   readonly timeout?: number | undefined
 }
@@ -31,10 +27,11 @@ interface OpenSettings {
  */
 export function openChannel(
   options: ResolvedOptions,
-  { clock = systemClock, ref, timeout = options.timeout }: OpenSettings = {},
+  { timeout = options.timeout, ...settings }: OpenSettings = {},
 ): Observable<Channel> {
   return defer(() => {
-    const channel = new Channel(options, clock, ref)
+    const channel = new Channel(options, settings)
+    const { clock } = channel
     const authKey = options.authKey()
     const deadline = clock.now() + timeout
     const timeLeft = (): number => (timeout === 0 ? 0 : Math.max(1, deadline - clock.now()))

@@ -1,27 +1,41 @@
-import { defer, finalize, tap } from 'rxjs'
+import { defer, tap } from 'rxjs'
+import { SerfError } from '../errors'
 import type { QueryEvent } from '../events/event'
-import type { Payload } from '../payload'
 import type { Responder, Run } from '../protocol/call'
 import { respondCall } from '../protocol/calls/queries'
 
 /**
- * Called when an answer to a query begins. Returns a function to call when the answer has ended, with `true` if the
- * agent has accepted the answer.
+ * - `closed`: the query takes no further answer, because it has one, is past its deadline or has lost its connection.
+ * - `declined`: a subscriber has finished with the query, and will send nothing more.
+ * - `failed`: this answer was too large or was cancelled, and another one may follow.
  */
-export type BeginAnswer = (query: QueryEvent) => (accepted?: boolean) => void
+type AnswerOutcome = 'closed' | 'declined' | 'failed'
 
-/** Makes the function that answers the queries of a connection. `hold` of a query also calls its `beginAnswer`. */
-export function responderOf(run: Run, beginAnswer: BeginAnswer): Responder {
-  const respond = (query: QueryEvent, payload?: Payload) => {
-    const answer$ = run(respondCall(query.id, payload))
-    return defer(() => {
-      const endAnswer = beginAnswer(query)
-      let accepted = false
-      return answer$.pipe(
-        tap(() => (accepted = true)),
-        finalize(() => endAnswer(accepted)),
-      )
-    })
+/** Called when an answer to a query begins. Returns a function to call at its end. */
+export type BeginAnswer = (query: QueryEvent) => (outcome: AnswerOutcome) => void
+
+/** Answers the queries of a connection, and reports each answer to `beginAnswer`. */
+export function responderOf(run: Run, beginAnswer: BeginAnswer = () => () => undefined): Responder {
+  return {
+    respond(query, payload) {
+      const answer$ = run(respondCall(query.id, payload))
+      return defer(() => {
+        const end = beginAnswer(query)
+        let outcome: AnswerOutcome = 'failed'
+        return answer$.pipe(
+          tap({
+            next: () => (outcome = 'closed'),
+            error: (error: unknown) => (outcome = isTooLarge(error) ? 'failed' : 'closed'),
+            finalize: () => end(outcome),
+          }),
+        )
+      })
+    },
+    hold(query) {
+      const end = beginAnswer(query)
+      return () => end('declined')
+    },
   }
-  return Object.assign(respond, { beginAnswer })
 }
+
+const isTooLarge = (error: unknown): boolean => error instanceof SerfError && error.reason === 'TOO_LARGE'

@@ -3,8 +3,8 @@
  * check for each command.
  */
 import { channel, tracingChannel } from 'node:diagnostics_channel'
-import { Observable, type Subscriber, type TeardownLogic } from 'rxjs'
-import { subscribeInContext, type Receiver } from '../support/async-context'
+import { Observable, type Observer, type Subscriber, type TeardownLogic } from 'rxjs'
+import { subscribeInContext } from '../support/async-context'
 import type { Call } from '../protocol/call'
 
 /**
@@ -67,7 +67,7 @@ export function traceGap(trace: GapTrace): void {
 export function traced<T>(
   call: Call<T>,
   address: () => string,
-  subscribe: (receiver: Receiver<T>) => TeardownLogic,
+  subscribe: (observer: Observer<T>) => TeardownLogic,
 ): Observable<T> {
   return new Observable((subscriber) =>
     listening() ? traceCall(call, address, subscribe, subscriber) : subscribeInContext(subscriber, subscribe),
@@ -77,7 +77,7 @@ export function traced<T>(
 function traceCall<T>(
   call: Call<T>,
   address: () => string,
-  subscribe: (receiver: Receiver<T>) => TeardownLogic,
+  subscribe: (observer: Observer<T>) => TeardownLogic,
   subscriber: Subscriber<T>,
 ): () => void {
   const context: CommandTrace = { command: call.command, address: address(), values: 0 }
@@ -93,7 +93,7 @@ function traceCall<T>(
     commands.asyncEnd.publish(context)
   }
   let hasLastValue = false
-  const values$ = new Observable<T>((receiver) => subscribeInContext(receiver, subscribe))
+  const values$ = new Observable<T>((observer) => subscribeInContext(observer, subscribe))
   const subscription = commands.start.runStores(context, () =>
     values$.subscribe({
       next: (value) => {

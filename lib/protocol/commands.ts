@@ -82,6 +82,7 @@ export const CALL_DEFAULTS: Omit<Call<void>, 'command'> = {
   endsAgent: false,
   keptRecords: 0,
   raw: false,
+  onSent: undefined,
 }
 
 /** A call of each command, without arguments. */

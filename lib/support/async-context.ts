@@ -4,13 +4,10 @@
  */
 /* eslint-disable @typescript-eslint/unbound-method -- runInAsyncScope calls the methods on the subscriber */
 import { AsyncResource } from 'node:async_hooks'
-import { Observable, type Subscriber, type TeardownLogic } from 'rxjs'
+import { Observable, type Observer, type Subscriber, type TeardownLogic } from 'rxjs'
 import { nextTurn } from './next-turn'
 
-/** Receives the values of a subscription, and its end. */
-export type Receiver<T> = Pick<Subscriber<T>, 'next' | 'error' | 'complete'>
-
-class Delivery<T> extends AsyncResource implements Receiver<T> {
+class Delivery<T> extends AsyncResource implements Observer<T> {
   /** `true` until `subscribe` has returned. */
   subscribing = true
 
@@ -40,10 +37,10 @@ class Delivery<T> extends AsyncResource implements Receiver<T> {
   }
 }
 
-/** @param subscribe Subscribes the given receiver. The receiver calls `subscriber` in the current async context. */
+/** @param subscribe Subscribes the given observer. The observer calls `subscriber` in the current async context. */
 export function subscribeInContext<T>(
   subscriber: Subscriber<T>,
-  subscribe: (receiver: Receiver<T>) => TeardownLogic,
+  subscribe: (observer: Observer<T>) => TeardownLogic,
 ): TeardownLogic {
   const delivery = new Delivery(subscriber)
   const teardown = subscribe(delivery)
@@ -54,6 +51,6 @@ export function subscribeInContext<T>(
 /** Calls each subscriber in the async context in which it has subscribed. */
 export function inSubscriberContext<T>(source$: Observable<T>): Observable<T> {
   return new Observable((subscriber) =>
-    subscribeInContext(subscriber, (receiver) => source$.subscribe(receiver)),
+    subscribeInContext(subscriber, (observer) => source$.subscribe(observer)),
   )
 }

@@ -1,5 +1,5 @@
 import { take } from 'rxjs'
-import type { UserEvent } from 'serfx'
+import { respond, type UserEvent } from 'serfx'
 import { observe } from '../support/observe/recording'
 import { settle } from '../support/time/settle'
 import { virtualClient } from '../support/peers/virtual-client'
@@ -130,6 +130,38 @@ describe('shared streams', () => {
     const stream = observe(client.stream('user'))
     await clock.pass(10_000)
     expect(stream.error).toMatchObject({ name: 'TimeoutError' })
+  })
+
+  it('hold up drain() for each of two queries with the same ltime, however many streams deliver them', async () => {
+    const { client, agent, clock } = virtualClient()
+    const queries = observe(client.stream('query'))
+    observe(client.stream('*'))
+    await settle()
+    for (const id of [1, 2]) agent.emit({ ...(queryEvent(id) as object), LTime: 7 })
+    await settle()
+    const drained = observe(client.drain())
+    queries.values[0]?.respond('first').subscribe()
+    await clock.pass(1_000)
+    expect(drained.ended).toBe(false)
+    queries.values[1]?.respond('second').subscribe()
+    await settle()
+    expect(drained.completed).toBe(true)
+    expect(agent.asked('respond')).toHaveLength(2)
+  })
+
+  it('hold up drain() for a query that one subscriber has declined and another may still answer', async () => {
+    const { client, agent, clock } = virtualClient()
+    observe(client.stream('query').pipe(respond(() => undefined)))
+    const queries = observe(client.stream('query'))
+    await settle()
+    agent.emit(queryEvent(1))
+    await settle()
+    const drained = observe(client.drain())
+    await clock.pass(1_000)
+    expect(drained.ended).toBe(false)
+    queries.values[0]?.respond('late').subscribe()
+    await settle()
+    expect(drained.completed).toBe(true)
   })
 
   it('hold up drain() for the rest of 5 s after a query that nobody answers', async () => {

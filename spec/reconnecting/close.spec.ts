@@ -129,6 +129,45 @@ describe('client', () => {
     expect(clock.due()).toEqual([])
   })
 
+  it('sends leave once and ends, even if the subscriber has gone after it was sent', async () => {
+    const { client, agent, status } = virtualClient()
+    agent.silent.add('leave')
+    for (let round = 0; round < 2; round++) {
+      const leaving = observe(client.leave())
+      await settle()
+      leaving.unsubscribe()
+    }
+    const [request, second] = agent.asked('leave')
+    expect(second).toBeUndefined()
+    request?.connection.reply(request.seq)
+    await settle()
+    expect(status.values.at(-1)).toBe('closed')
+  })
+
+  it('does not send a leave whose subscriber has gone before it was sent', async () => {
+    const { client, agent, status } = virtualClient()
+    observe(client.leave()).unsubscribe()
+    await settle()
+    expect(agent.asked('leave')).toEqual([])
+    expect(status.completed).toBe(false)
+  })
+
+  it('says that a slow command was not sent if it is closed while that command connects', async () => {
+    const { client, agent } = virtualClient()
+    observe(client.stats())
+    await settle()
+    agent.silent.add('join')
+    const sent = observe(client.join('a'))
+    await settle()
+    agent.silent.add('handshake')
+    const unsent = observe(client.join('b'))
+    await settle()
+    client.close()
+    expect(unsent.error).toMatchObject({ code: 'CLOSED', notSent: true })
+    expect(sent.error).toMatchObject({ code: 'CLOSED' })
+    expect(sent.error).not.toHaveProperty('notSent')
+  })
+
   it('goes on after a leave() that was never sent, because the agent was away or did not answer the handshake', async () => {
     const { client, agent, clock, status } = virtualClient({ timeout: 1_000 })
     const stream = observe(client.stream())

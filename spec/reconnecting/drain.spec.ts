@@ -86,6 +86,22 @@ describe.each(agentKinds)('drain, $kind', ({ start }) => {
     await drained.ends()
   })
 
+  it.each<[string, () => string | undefined]>([
+    ['it has declined', () => undefined],
+    ['another program has answered first', () => 'too late'],
+  ])('does not wait for a query that %s', async (_, answer) => {
+    const otherHasAnswered = new Subject<void>()
+    const handled = observe(client.stream('query').pipe(respond(() => otherHasAnswered.pipe(map(answer)))))
+    const arrived = observe(client.stream('query').pipe(respond(() => undefined)))
+    observe(other.stream('query').pipe(respond(() => 'first')))
+    await Promise.all([valueOf(client.stats()), valueOf(other.stats())])
+    await valuesOf(other.query('load', '', { timeout: 10_000, until: { responses: 1 } }))
+    await arrived.reaches(1)
+    otherHasAnswered.next()
+    await handled.reaches(1)
+    expect(await valuesOf(client.drain({ timeout: 2_000 }))).toEqual([undefined])
+  })
+
   it('does not wait for the question of another keepTags, to which it has nothing to say', async () => {
     const kept = observe(client.keepTags({ role: 'web' }))
     const asked = observe(client.stream('query:keep-tags'))

@@ -1,5 +1,7 @@
-import type { Clock } from '../../support/clock'
+import type { BeginAnswer } from '../../connection/responder'
 import type { QueryEvent } from '../../events/event'
+import type { Clock } from '../../support/clock'
+import type { ConnectionUsers } from '../reconnecting/connection-users'
 
 /**
  * How long `drain()` waits for somebody to answer a query, in ms from its arrival. The event does not say for how long
@@ -7,34 +9,33 @@ import type { QueryEvent } from '../../events/event'
  */
 const ANSWER_WINDOW = 5_000
 
-/**
- * A program sends this query when its `keepTags` ends. The query asks the other programs on the node which of these
- * tags they keep too. They answer at once or not at all, so `drain()` does not wait for an answer.
- */
-export const KEPT_TAGS_QUERY = 'keep-tags'
-
-type Query = Pick<QueryEvent, 'name' | 'ltime'>
-
-/** The id of a query is not part of its key, because each stream that selects the query gives it a different id. */
-const keyOf = ({ name, ltime }: Query): string => `${ltime} ${name}`
-
 interface RecentQuery {
   readonly name: string
-  /** Whether `drain()` need not wait for this query, because it was answered or the time for an answer has passed. */
-  done: boolean
-  /** Set if `drain()` waits for the answer to this query. */
-  release?: () => void
+  /** The streams that have delivered the query. Each does so with an event of its own. */
+  readonly streams: Set<string>
+  /** How many subscribers have received the query, and have not declined it. */
+  undecided: number
+  /** Whether the query has been answered, or can no longer be. */
+  closed: boolean
+  /** Set while `drain()` waits for the answer. */
+  release?: (() => void) | undefined
 }
+
+const isOwed = ({ closed, undecided }: RecentQuery): boolean => !closed && undecided > 0
 
 /** The answers that a client owes to the queries that have reached its subscribers. `drain()` waits for them. */
 export class OwedAnswers {
-  private readonly recent = new Map<string, RecentQuery>()
+  /** By Lamport time and name. Nodes that ask at the same moment use the same Lamport time. */
+  private readonly recent = new Map<string, RecentQuery[]>()
+  private readonly queryOf = new WeakMap<QueryEvent, RecentQuery>()
   /** How many answers hold the connection. */
   private count = 0
 
+  /** @param ignored The name of a query for which `drain()` only waits once an answer has begun. */
   constructor(
-    private readonly connection: { hold(name: string): () => void },
+    private readonly users: ConnectionUsers,
     private readonly clock: Clock,
+    private readonly ignored: string,
   ) {}
 
   /** Whether no answer holds the connection. Before a drain, only answers that have begun hold it. */
@@ -42,37 +43,58 @@ export class OwedAnswers {
     return this.count === 0
   }
 
-  onQuery(query: Query): void {
-    const key = keyOf(query)
-    if (query.name === KEPT_TAGS_QUERY || this.recent.has(key)) return
-    const arrived = { name: query.name, done: false }
-    this.recent.set(key, arrived)
-    this.clock.after(ANSWER_WINDOW, () => {
-      this.recent.delete(key)
-      markDone(arrived)
-    })
+  /** Called for each subscriber, just before it receives the event. */
+  onDelivery(event: QueryEvent, stream: string): void {
+    if (event.name === this.ignored) return
+    const query = this.queryOf.get(event) ?? this.onArrival(event, stream)
+    query.undecided++
   }
 
-  /**
-   * Holds the connection until the returned function is called. Call that function with `true` if the agent has
-   * accepted the answer. Otherwise `drain()` goes on waiting, because another subscriber may still answer.
-   */
-  beginAnswer(query: Query): (accepted?: boolean) => void {
-    const release = this.holdFor(query.name)
-    return (accepted = false) => {
+  /** Holds the connection until the returned function is called. */
+  readonly begin: BeginAnswer = (event) => {
+    const release = this.holdFor(event.name)
+    return (outcome) => {
       release()
-      const arrived = this.recent.get(keyOf(query))
-      if (accepted && arrived) markDone(arrived)
+      const query = this.queryOf.get(event)
+      if (!query) return
+      if (outcome === 'closed') query.closed = true
+      if (outcome === 'declined') query.undecided--
+      releaseUnlessOwed(query)
     }
   }
 
-  /** Called when a drain begins. The queries that have arrived so far, but are not answered yet, now hold it up. */
+  /** Called when a drain begins. From now on, the queries that are still owed an answer hold the connection. */
   holdForUnanswered(): void {
-    for (const query of this.recent.values()) if (!query.done) query.release = this.holdFor(query.name)
+    for (const query of [...this.recent.values()].flat())
+      if (isOwed(query)) query.release = this.holdFor(query.name)
   }
 
-  private holdFor(query: string): () => void {
-    const release = this.connection.hold(`the answer to ${JSON.stringify(query)}`)
+  /** All streams deliver queries in the same order, so an event is the oldest query that its stream has not had yet. */
+  private onArrival(event: QueryEvent, stream: string): RecentQuery {
+    const key = `${event.ltime} ${event.name}`
+    const query =
+      this.recent.get(key)?.find(({ streams }) => !streams.has(stream)) ?? this.add(key, event.name)
+    query.streams.add(stream)
+    this.queryOf.set(event, query)
+    return query
+  }
+
+  private add(key: string, name: string): RecentQuery {
+    const query: RecentQuery = { name, streams: new Set(), undecided: 0, closed: false }
+    const alike = this.recent.get(key) ?? []
+    alike.push(query)
+    this.recent.set(key, alike)
+    this.clock.after(ANSWER_WINDOW, () => {
+      alike.shift()
+      if (alike.length === 0) this.recent.delete(key)
+      query.closed = true
+      releaseUnlessOwed(query)
+    })
+    return query
+  }
+
+  private holdFor(name: string): () => void {
+    const release = this.users.hold(`the answer to ${JSON.stringify(name)}`)
     this.count++
     return () => {
       this.count--
@@ -81,8 +103,8 @@ export class OwedAnswers {
   }
 }
 
-function markDone(query: RecentQuery): void {
-  if (query.done) return
-  query.done = true
+function releaseUnlessOwed(query: RecentQuery): void {
+  if (isOwed(query)) return
   query.release?.()
+  query.release = undefined
 }

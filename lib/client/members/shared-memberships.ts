@@ -1,7 +1,7 @@
 import { type Observable, ReplaySubject, share } from 'rxjs'
 import { inSubscriberContext } from '../../support/async-context'
 import type { Clock } from '../../support/clock'
-import { erringAs } from '../../connection/connection-errors'
+import { nameInErrors } from '../../connection/connection-errors'
 import type { Dispatcher } from '../running/dispatcher'
 import { type Members, membershipOf, type MembershipOptions, resolveMembershipOptions } from './membership'
 
@@ -22,7 +22,7 @@ export class SharedMemberships {
     if (known) return known
     const shared$ = membershipOf(this.dispatcher, this.reconnected$, resolved, this.clock).pipe(
       share({ connector: () => new ReplaySubject(1) }),
-      erringAs('membership'),
+      nameInErrors('membership'),
     )
     const membership$ = inSubscriberContext(shared$)
     this.memberships.set(key, membership$)

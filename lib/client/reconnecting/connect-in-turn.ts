@@ -1,7 +1,6 @@
 import { catchError, defer, type Observable } from 'rxjs'
 import { addressOf } from '../../support/address'
-import type { Channel } from '../../connection/channel'
-import type { Clock } from '../../support/clock'
+import type { Channel, ChannelSettings } from '../../connection/channel'
 import type { ResolvedOptions } from '../../connection/connection-options'
 import { openChannel } from '../../connection/open-channel'
 import { RpcError, type SerfError } from '../../errors'
@@ -14,7 +13,7 @@ import { type FailedAddress, noAddressAnswers } from '../client-errors'
  */
 export function connectInTurn(
   connections: readonly [ResolvedOptions, ...ResolvedOptions[]],
-  clock: Clock,
+  settings: ChannelSettings,
 ): Observable<Channel> {
   const { length } = connections
   const [{ timeout: total }] = connections
@@ -24,7 +23,7 @@ export function connectInTurn(
   let current = 0
   const connect = (failed: readonly FailedAddress[]): Observable<Channel> => {
     const options = connections[current] ?? connections[0]
-    return openChannel(options, { clock, ref: false, timeout }).pipe(
+    return openChannel(options, { ...settings, timeout }).pipe(
       catchError((error: unknown) => {
         if (rejectsKey(error)) throw error
         current = (current + 1) % length

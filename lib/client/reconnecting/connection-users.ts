@@ -12,17 +12,15 @@ const UNUSED_TIMEOUT = 60_000
 export class ConnectionUsers {
   /** Emits when a user no longer needs the connection. */
   readonly released$ = new Subject<void>()
+  /** Emits when there have been no users for a minute. */
+  readonly unused$ = new Subject<void>()
   private readonly users = new Set<{ readonly name: string }>()
   /** Keeps the process alive. The sockets and other timers of a client do not. */
   private keepAlive: Timer | undefined
   private unusedTimer: Timer | undefined
   private closed = false
 
-  /** @param onUnused Called when there have been no users for a minute. */
-  constructor(
-    private readonly clock: Clock,
-    private readonly onUnused: () => void,
-  ) {}
+  constructor(private readonly clock: Clock) {}
 
   get isEmpty(): boolean {
     return this.users.size === 0
@@ -55,7 +53,8 @@ export class ConnectionUsers {
 
   startUnusedTimer(): void {
     this.unusedTimer?.cancel()
-    if (this.isEmpty && !this.closed) this.unusedTimer = this.clock.after(UNUSED_TIMEOUT, this.onUnused)
+    if (this.isEmpty && !this.closed)
+      this.unusedTimer = this.clock.after(UNUSED_TIMEOUT, () => this.unused$.next())
   }
 
   /** Called when the client is closed. From then on, users do not keep the process alive. */

@@ -1,6 +1,6 @@
 import type { Observable } from 'rxjs'
 import type { Channel } from '../../connection/channel'
-import type { Clock, Timer } from '../../support/clock'
+import type { Timer } from '../../support/clock'
 import { nextTurn } from '../../support/next-turn'
 import { getCoordinateCall } from '../../protocol/calls/agent'
 import { agentSilent } from '../client-errors'
@@ -20,7 +20,8 @@ const DEFAULT_INTERVAL = 7_000
  * for its reply, and nothing arrives for another interval, the connection counts as lost. With the option `heartbeat`,
  * each check sends a ping, so that there is always a command that waits.
  */
-export function watchForSilence(channel: Channel, heartbeat: number, clock: Clock): void {
+export function watchForSilence(channel: Channel, heartbeat: number): void {
+  const { clock } = channel
   const interval = heartbeat || DEFAULT_INTERVAL
   let timer: Timer | undefined
   /** @param waitingSince The time of the previous check, if a command was waiting for its reply then. */

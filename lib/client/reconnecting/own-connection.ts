@@ -1,37 +1,44 @@
-import { catchError, type Observable, takeLast, takeUntil } from 'rxjs'
+import { catchError, map, Observable, takeUntil } from 'rxjs'
 import type { Channel } from '../../connection/channel'
-import type { Clock } from '../../support/clock'
 import { errorForCommand } from '../../connection/connection-errors'
 import { closingAfter, openChannel } from '../../connection/open-channel'
 import type { SerfError } from '../../errors'
 import type { Call } from '../../protocol/call'
-import type { SharedConnection } from './shared-connection'
+import { watchForSilence } from './liveness'
 
-/**
- * Runs a call over a second connection to the agent, and closes that connection when the call has ended.
- * @param timeLeft Returns how long connecting and the reply may still take together, in ms; 0 is no limit.
- */
+interface OwnConnectionSettings {
+  /** Emits when the client is closed. */
+  readonly closed$: Observable<SerfError>
+  readonly heartbeat: number
+  /** Returns how long connecting and the reply may still take together, in ms; 0 is no limit. */
+  readonly timeLeft: () => number
+}
+
+/** Runs a call over a second connection to the agent of `shared`, and closes it when the call has ended. */
 export function runOnOwnConnection<T>(
   call: Call<T>,
-  { options }: Channel,
-  shared: SharedConnection,
-  clock: Clock,
-  timeLeft: () => number,
+  shared: Channel,
+  { closed$, heartbeat, timeLeft }: OwnConnectionSettings,
 ): Observable<T> {
-  const values$ = openChannel(options, {
-    clock,
-    timeout: Math.min(options.timeout, timeLeft() || Infinity),
-  }).pipe(
+  const { clock, options } = shared
+  const interrupted$ = closed$.pipe(
+    map((reason) => {
+      throw reason
+    }),
+  )
+  return openChannel(options, { clock, timeout: Math.min(options.timeout, timeLeft() || Infinity) }).pipe(
+    takeUntil(interrupted$),
     catchError((error: unknown) => {
       throw errorForCommand(call.command, error as SerfError, { sent: false })
     }),
-    closingAfter((channel) => {
-      if (call.endless) shared.watchForSilence(channel)
-      return channel.run(call, timeLeft())
-    }),
-    takeUntil(shared.closed$),
+    closingAfter(
+      (channel) =>
+        new Observable<T>((subscriber) => {
+          if (call.endless) watchForSilence(channel, heartbeat)
+          subscriber.add(channel.start(call, subscriber, timeLeft()))
+          // The channel then fails the request, and knows whether it has been sent.
+          return closed$.subscribe(() => channel.close())
+        }),
+    ),
   )
-  // `closed$` errors when the client is closed. A subscriber may close the client when it gets the reply. With
-  // `takeLast`, the call has ended by then, so the subscriber does not get this error.
-  return call.endless ? values$ : values$.pipe(takeLast(1))
 }

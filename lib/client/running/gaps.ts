@@ -1,11 +1,9 @@
-import { catchError, EMPTY, filter, map, merge, type Observable, switchMap, tap, throttle } from 'rxjs'
+import { catchError, EMPTY, filter, map, merge, type Observable, switchMap, throttle } from 'rxjs'
 import { after$, type Clock } from '../../support/clock'
-import { traceGap } from '../../connection/tracing'
 import type { Run } from '../../protocol/call'
 import { monitorCall } from '../../protocol/calls/agent'
 import { ping } from '../reconnecting/liveness'
 import type { SharedConnection } from '../reconnecting/shared-connection'
-import type { SharedStreams } from './shared-streams'
 
 /** A moment at which streams may have missed events. */
 export interface Gap {
@@ -17,10 +15,13 @@ export interface Gap {
   at: Date
 }
 
-/** Emits when streams that have subscribers may have missed events, once they receive events again. */
+/**
+ * Emits when streams that have subscribers may have missed events, once they receive events again.
+ * @param subscribed$ Whether any stream has subscribers.
+ */
 export function gapsOf(
   connection: SharedConnection,
-  streams: SharedStreams,
+  subscribed$: Observable<boolean>,
   drops$: Observable<unknown>,
 ): Observable<Gap> {
   const reasons$ = merge(
@@ -30,10 +31,9 @@ export function gapsOf(
     ),
     drops$.pipe(map(() => 'dropped' as const)),
   )
-  return streams.subscribed$.pipe(
+  return subscribed$.pipe(
     switchMap((subscribed) => (subscribed ? reasons$ : EMPTY)),
     map((reason) => ({ reason, at: new Date() })),
-    tap((gap) => traceGap({ addresses: connection.addresses, ...gap })),
   )
 }
 

@@ -1,14 +1,26 @@
-import { Subscription, take, takeUntil, type Unsubscribable } from 'rxjs'
-import type { Receiver } from '../../support/async-context'
+import { type Observable, type Observer, race, Subscription, take, type Unsubscribable } from 'rxjs'
 import type { Channel } from '../../connection/channel'
-import { after$, type Clock } from '../../support/clock'
 import { errorForCommand } from '../../connection/connection-errors'
-import { ConnectionError, RpcError, SerfError, TimeoutError } from '../../errors'
+import { timeoutOf } from '../../connection/connection-options'
+import { ConnectionError, isUnsent, RpcError, type SerfError, TimeoutError } from '../../errors'
 import { type Call, needsOwnConnection } from '../../protocol/call'
+import { after$, type Clock } from '../../support/clock'
 import { lostInFlight, noConnectionInTime, noReplyAfterWait, noTurnInTime } from '../client-errors'
+import type { ResolvedClientOptions } from '../client-options'
+import type { ConnectionUsers } from '../reconnecting/connection-users'
 import { runOnOwnConnection } from '../reconnecting/own-connection'
-import { RepeatedRecords } from './repeated-records'
 import type { SharedConnection, Waiter } from '../reconnecting/shared-connection'
+import { RepeatedRecords } from './repeated-records'
+
+/** The parts of a client that its calls need. */
+export interface OperationParts {
+  readonly options: ResolvedClientOptions
+  readonly clock: Clock
+  readonly connection: SharedConnection
+  readonly users: ConnectionUsers
+  /** Emits the error of all calls when the client is closed. */
+  readonly closed$: Observable<SerfError>
+}
 
 /** The pause before a call that has lost its own connection opens another one, in ms. */
 const RETRY_DELAY = 1_000
@@ -17,7 +29,7 @@ const RETRY_DELAY = 1_000
  * A call of one subscriber. The call waits until the client is connected, and is then sent over the shared connection
  * or over a connection of its own. If the call fails, the method `error` decides whether to send it again.
  */
-export class Operation<T> implements Waiter, Receiver<T> {
+export class Operation<T> implements Waiter, Observer<T> {
   /** How long the call may wait for a connection and its reply together, in ms; 0 is no limit. */
   private readonly timeout: number
   /** The time of the clock at which the call times out. */
@@ -34,18 +46,18 @@ export class Operation<T> implements Waiter, Receiver<T> {
 
   constructor(
     private readonly call: Call<T>,
-    private readonly connection: SharedConnection,
-    private readonly clock: Clock,
-    private readonly observer: Receiver<T>,
+    private readonly parts: OperationParts,
+    private readonly observer: Observer<T>,
   ) {
-    this.timeout = connection.timeoutOf(call)
+    // All addresses have the same timeout.
+    this.timeout = timeoutOf(call, parts.options.connections[0])
     if (call.keptRecords > 0) this.repeated = new RepeatedRecords(call.keptRecords)
   }
 
   /** @param since The time of the clock from which the timeout counts. Default: now. */
   start(since?: number): void {
     this.holdConnection()
-    const now = this.clock.now()
+    const now = this.parts.clock.now()
     if (since !== undefined) this.waited = now - since
     if (this.timeout > 0 && !this.call.endless) this.deadline = now - this.waited + this.timeout
     if (now < this.deadline) this.send()
@@ -54,7 +66,7 @@ export class Operation<T> implements Waiter, Receiver<T> {
 
   /** Keeps the shared connection open, and the call alive after a loss. */
   holdConnection(): void {
-    this.release ??= this.connection.users.hold(this.call.command)
+    this.release ??= this.parts.users.hold(this.call.command)
   }
 
   /** After this, the call completes when the connection is lost, and is not sent again. */
@@ -66,7 +78,7 @@ export class Operation<T> implements Waiter, Receiver<T> {
   /** Called when the call has ended, and when the subscriber unsubscribes. */
   unsubscribe(): void {
     this.attempt?.unsubscribe()
-    this.connection.stopWaiting(this)
+    this.parts.connection.stopWaiting(this)
     this.releaseConnection()
   }
 
@@ -76,16 +88,17 @@ export class Operation<T> implements Waiter, Receiver<T> {
   }
 
   private send(): void {
-    const { channel, finalError } = this.connection
+    const { channel, finalError } = this.parts.connection
     // A stream waits for a connection without a limit.
     if (!channel && this.call.endless) this.deadline = Infinity
     if (finalError) this.fail(finalError)
     else if (channel) this.onConnected(channel)
-    else this.connection.wait(this, this.timeLeft())
+    else this.parts.connection.wait(this, this.timeLeft())
   }
 
   onConnected(channel: Channel): void {
-    const { call, clock, connection } = this
+    const { call } = this
+    const { clock, closed$, options } = this.parts
     // A new stream must be accepted within its timeout, which begins now. One that goes on after a loss has no limit,
     // so that it never ends because of a slow agent.
     if (call.endless && !this.wasSent && this.deadline === Infinity)
@@ -98,7 +111,8 @@ export class Operation<T> implements Waiter, Receiver<T> {
     // `subscribe` may emit at once, and the subscriber may then unsubscribe. So `this.attempt` is set before.
     const attempt = new Subscription()
     this.attempt = attempt
-    attempt.add(runOnOwnConnection(call, channel, connection, clock, () => this.timeLeft()).subscribe(this))
+    const settings = { closed$, heartbeat: options.heartbeat, timeLeft: () => this.timeLeft() }
+    attempt.add(runOnOwnConnection(call, channel, settings).subscribe(this))
   }
 
   // The current attempt calls `next`, `complete` and `error`.
@@ -113,7 +127,8 @@ export class Operation<T> implements Waiter, Receiver<T> {
   }
 
   error(error: unknown): void {
-    const { call, connection, observer } = this
+    const { call, observer } = this
+    const { connection } = this.parts
     this.attempt = undefined
     if (!isUnsent(error)) {
       this.wasSent = true
@@ -128,7 +143,8 @@ export class Operation<T> implements Waiter, Receiver<T> {
   }
 
   private onRefusal(error: RpcError): void {
-    const { call, connection, observer } = this
+    const { call, observer } = this
+    const { connection } = this.parts
     if (!call.patternMayBeInvalid || error.code !== 'INVALID_FILTER') {
       observer.error(error)
       return
@@ -144,17 +160,18 @@ export class Operation<T> implements Waiter, Receiver<T> {
   }
 
   private canBeSentAgain(error: unknown): boolean {
-    const { call, connection } = this
+    const { call } = this
+    const { connection, options } = this.parts
     if (!this.isInTime) return false
     if (isUnsent(error)) return true
-    if (call.afterLoss === 'never' || !connection.reconnects) return false
+    if (call.afterLoss === 'never' || options.maxRetries === 0) return false
     // A stream also goes on when the shared connection has ended because of another command's unreadable reply.
     return error instanceof ConnectionError || (call.endless && !connection.channel)
   }
 
   private sendAgain(error: unknown): void {
     // While the shared connection is open, the client does not reconnect, so the call must try again by itself.
-    if (needsOwnConnection(this.call) && this.connection.channel)
+    if (needsOwnConnection(this.call) && this.parts.connection.channel)
       this.pauseThen(() => (this.isInTime ? this.send() : this.observer.error(this.withReason(error))))
     else this.send()
   }
@@ -180,7 +197,8 @@ export class Operation<T> implements Waiter, Receiver<T> {
 
   private notSentInTime(error?: SerfError): SerfError {
     const { call, timeout } = this
-    const { addressText, channel, lastError } = this.connection
+    const { channel, lastError } = this.parts.connection
+    const { addressText } = this.parts.options
     if (channel && this.wasDelayed) return noTurnInTime(call.command, timeout)
     return noConnectionInTime(call.command, addressText, timeout, this.wasSent, error ?? lastError)
   }
@@ -191,23 +209,20 @@ export class Operation<T> implements Waiter, Receiver<T> {
   }
 
   private get isInTime(): boolean {
-    return this.clock.now() < this.deadline
+    return this.parts.clock.now() < this.deadline
   }
 
   /** In ms; 0 is no limit. */
   private timeLeft(): number {
     if (this.deadline === Infinity) return 0
-    return Math.max(1, Math.ceil(this.deadline - this.clock.now()))
+    return Math.max(1, Math.ceil(this.deadline - this.parts.clock.now()))
   }
 
   private pauseThen(next: () => void): void {
-    const { clock, connection } = this
+    const { clock, closed$ } = this.parts
     const delay = Math.min(RETRY_DELAY, this.timeLeft() || Infinity)
-    this.attempt = after$(delay, clock)
-      .pipe(take(1), takeUntil(connection.closed$))
-      .subscribe({ next, error: (error: unknown) => this.fail(error as SerfError) })
+    this.attempt = race(after$(delay, clock), closed$)
+      .pipe(take(1))
+      .subscribe((reason) => (reason ? this.fail(reason) : next()))
   }
 }
-
-/** Whether the error says that the call was never sent. */
-const isUnsent = (error: unknown): error is SerfError => error instanceof SerfError && error.notSent === true

@@ -16,7 +16,7 @@ import {
   tap,
 } from 'rxjs'
 import { checkDictionary } from '../../support/arguments'
-import { erringAs } from '../../connection/connection-errors'
+import { nameInErrors } from '../../connection/connection-errors'
 import { RpcError } from '../../errors'
 import { respond } from '../../events/respond'
 import type { Run } from '../../protocol/call'
@@ -26,7 +26,6 @@ import { queryCall } from '../../protocol/calls/queries'
 import { tagsCall } from '../../protocol/calls/tags'
 import { after$ } from '../../support/clock'
 import type { NodeTags, Tags } from './node-tags'
-import { KEPT_TAGS_QUERY } from '../ending/owed-answers'
 
 /** How `keepTags` ends. */
 export interface KeepTagsOptions {
@@ -36,6 +35,12 @@ export interface KeepTagsOptions {
    */
   until?: Observable<unknown> | undefined
 }
+
+/**
+ * A program sends this query before its `keepTags` removes tags, to ask the other programs on the node which of them
+ * they keep too. They answer at once or not at all.
+ */
+export const KEPT_TAGS_QUERY = 'keep-tags'
 
 /** The pause between two checks of the tags, in ms. */
 const CHECK_INTERVAL = 3_000
@@ -51,7 +56,7 @@ export const keepTagsOf = (
   node: NodeTags,
   tags$: Observable<Tags>,
   until$: Observable<unknown>,
-): Observable<void> => defer(() => new TagKeeper(node).keep(tags$, until$)).pipe(erringAs('keepTags'))
+): Observable<void> => defer(() => new TagKeeper(node).keep(tags$, until$)).pipe(nameInErrors('keepTags'))
 
 /** Checks the tags of the node again and again, and corrects wrong tags. */
 class TagKeeper {

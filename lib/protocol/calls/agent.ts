@@ -2,7 +2,7 @@
 import { checkNonEmpty, checkOneOf, checkString } from '../../support/arguments'
 import type { Coordinate } from '../../members/rtt'
 import type { Call } from '../call'
-import { callOf, COMMANDS } from '../commands'
+import { callOf } from '../commands'
 import type { Reader } from '../reader'
 import { recordReader } from '../record'
 import { boolean, float, listOf, mapOf, string } from '../values'
@@ -12,7 +12,7 @@ export const handshakeCall = (): Call<void> => callOf('handshake', { body: { Ver
 export const authCall = (key: string): Call<void> =>
   callOf('auth', { body: { AuthKey: checkString(key, 'the key') } })
 
-export const leaveCall = (): Call<void> => COMMANDS.leave
+export const leaveCall = (onSent?: () => void): Call<void> => callOf('leave', { onSent })
 
 /** How much a monitor emits. Each level includes the levels after it. */
 export type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'err'

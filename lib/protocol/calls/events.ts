@@ -66,9 +66,9 @@ class Query implements QueryEvent {
     responder: Responder,
   ) {
     this.text = payloadText(payload)
-    const send = (answer?: Payload): Observable<void> => responder(this, answer)
+    const send = (answer?: Payload): Observable<void> => responder.respond(this, answer)
     // `postMessage` ignores properties with a symbol as key. `hold` makes `drain()` wait for an answer.
-    this[ANSWER] = Object.assign(send, { hold: () => responder.beginAnswer(this) })
+    this[ANSWER] = Object.assign(send, { hold: () => responder.hold(this) })
   }
 
   get respond(): QueryEvent['respond'] {

@@ -1,7 +1,8 @@
-import { defer, NEVER, type Observable, of, throwError } from 'rxjs'
+import { asyncScheduler, defer, NEVER, type Observable, of, throwError } from 'rxjs'
 import type { Member, MemberStatus, QueryAck, QueryResponse } from 'serfx'
 import { Commands } from '../../../lib/commands/commands'
 import type { Call, Steps } from '../../../lib/protocol/call'
+import type { Clock } from '../../../lib/support/clock'
 import { memberOf } from '../agents/member-of'
 
 export type Answer = QueryAck | QueryResponse
@@ -19,6 +20,15 @@ export const listed = (...entries: string[]): Member[] =>
     const [name = '', status = 'alive'] = entry.split(' ')
     return memberOf(name, { status: status as MemberStatus })
   })
+
+/** Runs in virtual time inside `marbles`. */
+const rxjsClock: Clock = {
+  now: () => asyncScheduler.now(),
+  after(delay, callback) {
+    const scheduled = asyncScheduler.schedule(callback, delay)
+    return { ref: () => undefined, cancel: () => scheduled.unsubscribe() }
+  },
+}
 
 /**
  * The commands of a connection or client, without an agent. It lists these members, answers queries as the spec says,
@@ -38,7 +48,7 @@ export class QueryRunner extends Commands {
   }
 
   protected runSteps<T>(_command: string, steps: Steps<T>): Observable<T> {
-    return steps((call) => this.run(call))
+    return steps((call) => this.run(call), rxjsClock)
   }
 
   protected run<T>({ command, body }: Call<T>): Observable<T> {

@@ -13,7 +13,7 @@ interface Ready {
 
 /** A connection for which time passes as this clock says. */
 export function timedConnection(options: ConnectionOptions, clock: Clock): Connection {
-  return new Connection(new Channel(resolveOptions({ authKey: '', ...options }), clock))
+  return new Connection(new Channel(resolveOptions({ authKey: '', ...options }), { clock }))
 }
 
 /** A connection that has shaken hands with a peer in memory. The handshake had seq 1. */

@@ -1,0 +1,34 @@
+import { Observable, type Observer } from 'rxjs'
+
+/**
+ * A Subject for very many subscribers, such as one for each request of a web server. RxJS's Subject keeps them in an
+ * array, so each one that unsubscribes costs as much as all the others together. It forgets that it has ended.
+ */
+export class Broadcast<T> extends Observable<T> implements Observer<T> {
+  private readonly observers = new Set<Observer<T>>()
+  /** A copy of `observers`, so that a value only goes to those who had subscribed before it. */
+  private copy: readonly Observer<T>[] | undefined
+
+  constructor() {
+    super((subscriber) => {
+      this.observers.add(subscriber)
+      this.copy = undefined
+      return () => {
+        this.observers.delete(subscriber)
+        this.copy = undefined
+      }
+    })
+  }
+
+  next(value: T): void {
+    for (const observer of (this.copy ??= [...this.observers])) observer.next(value)
+  }
+
+  error(error: unknown): void {
+    for (const observer of [...this.observers]) observer.error(error)
+  }
+
+  complete(): void {
+    for (const observer of [...this.observers]) observer.complete()
+  }
+}
