@@ -36,7 +36,7 @@ export function progressOf(
   const nobody = { asked: [], notAlive: [] }
   if (asksNobody(options)) return () => scheduled([{ ...snapshot(nobody, []), done: true }], asyncScheduler)
   const findAudience = audienceOf(options)
-  return (run) =>
+  return (run, clock) =>
     findAudience(run).pipe(
       switchMap((audience) => {
         if (audience.asked.length === 0) return of({ ...snapshot(audience, []), done: true })
@@ -44,7 +44,7 @@ export function progressOf(
         return concat(
           of(snapshot(audience, answers)),
           run(call).pipe(
-            endingWhen(conditions, audience.asked),
+            endingWhen(conditions, clock, audience.asked),
             tap((answer) => answers.push(answer)),
             auditTime(0), // Answers that arrive together cause one snapshot.
             map(() => snapshot(audience, answers)),

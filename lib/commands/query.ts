@@ -11,10 +11,12 @@ export function queryOf(name: string, payload: Payload | undefined, options: Que
   const conditions = endConditionsOf(options)
   // If this completed within `subscribe`, `repeat()` would subscribe again and again, until the stack is full.
   if (asksNobody(options)) return () => scheduled([], asyncScheduler)
-  if (conditions?.minShare === undefined) return (run) => run(call).pipe(endingWhen(conditions))
+  if (conditions?.minShare === undefined) return (run, clock) => run(call).pipe(endingWhen(conditions, clock))
   const findAudience = audienceOf(options)
-  return (run) =>
+  return (run, clock) =>
     findAudience(run).pipe(
-      switchMap(({ asked }) => (asked.length === 0 ? EMPTY : run(call).pipe(endingWhen(conditions, asked)))),
+      switchMap(({ asked }) =>
+        asked.length === 0 ? EMPTY : run(call).pipe(endingWhen(conditions, clock, asked)),
+      ),
     )
 }

@@ -1,15 +1,9 @@
 /** The option `until`: what ends a query before its deadline. */
-import {
-  connect,
-  debounceTime,
-  defer,
-  distinct,
-  type MonoTypeOperatorFunction,
-  takeUntil,
-  takeWhile,
-} from 'rxjs'
+import { connect, debounce, defer, distinct, type MonoTypeOperatorFunction, takeUntil, takeWhile } from 'rxjs'
 import { checkInteger, checkMilliseconds, shown, withDefaults } from '../support/arguments'
 import type { QueryAck, QueryOptions, QueryResponse } from '../protocol/calls/queries'
+import type { Clock } from '../support/clock'
+import { timeout$ } from '../support/timeout'
 
 export type Answer = QueryAck | QueryResponse
 
@@ -53,6 +47,7 @@ export function endConditionsOf({
  */
 export function endingWhen(
   conditions: EndConditions | undefined,
+  clock: Clock,
   asked: readonly string[] = [],
 ): MonoTypeOperatorFunction<Answer> {
   if (!conditions) return (answers$) => answers$
@@ -64,7 +59,9 @@ export function endingWhen(
         takeWhile(needsMore(conditions, new Set(asked)), /* inclusive */ true),
       )
       if (quiet === undefined) return counted$
-      return counted$.pipe(connect((shared$) => shared$.pipe(takeUntil(shared$.pipe(debounceTime(quiet))))))
+      return counted$.pipe(
+        connect((shared$) => shared$.pipe(takeUntil(shared$.pipe(debounce(() => timeout$(quiet, clock)))))),
+      )
     })
 }
 

@@ -11,6 +11,7 @@ import {
 } from 'rxjs'
 import { TimeoutError } from '../errors'
 import { authCall, handshakeCall } from '../protocol/calls/agent'
+import { timeUntil } from '../support/timeout'
 import { Channel, type ChannelSettings } from './channel'
 import { connectTimedOut, openTimedOut } from './connection-errors'
 import type { ResolvedOptions } from './connection-options'
@@ -34,7 +35,7 @@ export function openChannel(
     const { clock } = channel
     const authKey = options.authKey()
     const deadline = clock.now() + timeout
-    const timeLeft = (): number => (timeout === 0 ? 0 : Math.max(1, deadline - clock.now()))
+    const timeLeft = (): number => (timeout === 0 ? 0 : timeUntil(deadline, clock))
     const handshake$ = channel.run(handshakeCall(), timeout)
     const auth$ = defer(() => channel.run(authCall(authKey), timeLeft()))
     let isReady = false

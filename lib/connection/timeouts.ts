@@ -1,22 +1,16 @@
-import { nextTurn } from '../support/next-turn'
 import type { Clock, Timer } from '../support/clock'
-
-/** Something that ends at its deadline. */
-export interface Expiring {
-  /** A time of the clock; `Infinity` is no limit. */
-  readonly deadline: number
-  expire(): void
-}
+import { nextTurn } from '../support/next-turn'
+import { startTimeout } from '../support/timeout'
 
 /** All requests of a connection share one timer, because nearly all of them are answered in time. */
 export class Timeouts {
-  private timer: Timer | undefined
+  private timer: Pick<Timer, 'cancel'> | undefined
   private firesAt = Infinity
 
-  /** @param pending Returns the requests that have not ended. */
+  /** @param expire Ends the requests whose deadline has come, and returns the earliest deadline of the others. */
   constructor(
     private readonly clock: Clock,
-    private readonly pending: () => Iterable<Expiring>,
+    private readonly expire: (now: number) => number,
   ) {}
 
   /** Returns the deadline for a timeout in ms; 0 is no limit. */
@@ -39,17 +33,13 @@ export class Timeouts {
 
   private setTimer(firesAt: number, delay: number): void {
     this.firesAt = firesAt
-    // If the process was busy, replies that came in time may still be unread. They are read before the next turn.
-    this.timer = this.clock.after(delay, () => nextTurn(() => this.expirePending()))
+    // A reply that has come in time may still be unread. Node reads it before the next turn.
+    this.timer = startTimeout(delay, this.clock, () => nextTurn(() => this.onTimer()))
   }
 
-  private expirePending(): void {
+  private onTimer(): void {
     this.firesAt = Infinity
-    const now = this.clock.now()
-    for (const request of this.pending()) if (request.deadline <= now) request.expire()
-    // `expire` may have ended other requests too, so the list is read again.
-    let earliest = Infinity
-    for (const { deadline } of this.pending()) earliest = Math.min(earliest, deadline)
+    const earliest = this.expire(this.clock.now())
     this.fireBy(earliest, Math.max(0, earliest - this.clock.now()))
   }
 }

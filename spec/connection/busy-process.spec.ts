@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { execSync, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createClient } from 'serfx'
 import { opened } from '../support/agents/opened'
@@ -6,6 +6,8 @@ import { SerfAgent } from '../support/agents/serf-agent'
 import { listening, observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { ready } from '../support/peers/ready'
+import { virtualClient } from '../support/peers/virtual-client'
+import { ManualClock } from '../support/time/manual-clock'
 import { stopProcess } from '../support/run/processes'
 import { until } from '../support/time/until'
 
@@ -52,15 +54,53 @@ describe('a process that is too busy to read', () => {
     })
   })
 
-  test('ends a command whose time is over, although another one follows at once', async () => {
-    const { connection } = await ready({ timeout: 500 })
+  test('sends the commands that it had subscribed before, with or without a connection', async () => {
+    const options = { port: agent.port, timeout: 500 }
+    using connected = createClient(options)
+    using fresh = createClient(options)
+    await until('a connection', () => valueOf(connected.stats()).catch(() => undefined))
+    const stream = observe(fresh.stream('user'))
+    const pending = [connected, fresh].flatMap((client) => [
+      observe<unknown>(client.event('deploy')),
+      observe<unknown>(client.self()),
+    ])
+    execSync('sleep 3')
+    await until('all have ended', () => pending.every(({ ended }) => ended))
+    expect(pending.map(({ error }) => error)).toEqual([undefined, undefined, undefined, undefined])
+    expect(stream.error).toBeUndefined()
+  })
+
+  test.each([
+    [600, 100],
+    [60_000, 5_000],
+  ])('extends a timeout of 500 ms once: after a block of %d ms, by %d ms', async (blocked, extension) => {
+    const clock = new ManualClock()
+    const { connection } = await ready({ timeout: 500 }, clock)
     const first = observe(connection.members())
-    await busy(600)
+    clock.block(blocked)
+    await clock.pass(extension - 1)
     const second = observe(connection.stats())
-    await until('the first has ended', () => first.ended)
+    expect(first.ended).toBe(false)
+    clock.block(300)
+    await clock.pass(0)
     expect(first.error).toMatchObject({ code: 'TIMEOUT' })
     expect(second.ended).toBe(false)
-    connection.close()
+  })
+
+  test('reads the answers that have arrived before until.quiet ends a query', async () => {
+    const { agent: fake, client, clock } = virtualClient()
+    const query = observe(client.query('load', '', { until: { quiet: 300 } }))
+    const answer = async (From: string) => {
+      await clock.pass(0)
+      const [request] = fake.asked('query')
+      request?.connection.reply(request.seq, { Type: 'response', From, Payload: null })
+      await clock.pass(0)
+    }
+    await answer('a')
+    clock.block(400)
+    await answer('b')
+    await clock.pass(300)
+    expect(query).toMatchObject({ values: [{ from: 'a' }, { from: 'b' }], completed: true })
   })
 
   test('keeps its connection, though the heartbeat had no answer in time', async () => {

@@ -3,6 +3,7 @@ import type { Channel } from '../../connection/channel'
 import type { BeginAnswer } from '../../connection/responder'
 import type { SerfError } from '../../errors'
 import type { Clock, Timer } from '../../support/clock'
+import { startTimeout } from '../../support/timeout'
 import { retriesFailed } from '../client-errors'
 import type { ResolvedClientOptions } from '../client-options'
 import type { StatusMachine } from '../status'
@@ -46,7 +47,7 @@ export class SharedConnection {
   /** Why nothing will ever be sent again: the client was closed, or the agent has rejected the RPC auth key. */
   finalError: SerfError | undefined
   /** The calls that wait, each with the timer that ends its wait. */
-  private readonly waiting = new Map<Waiter, Timer | undefined>()
+  private readonly waiting = new Map<Waiter, Pick<Timer, 'cancel'> | undefined>()
   private readonly connectOnce$: Observable<Channel>
   private readonly backoff: Backoff
   private connecting: Subscription | undefined
@@ -80,7 +81,7 @@ export class SharedConnection {
       this.waiting.delete(waiter)
       waiter.expire()
     }
-    this.waiting.set(waiter, timeout === 0 ? undefined : clock.after(timeout, expire))
+    this.waiting.set(waiter, timeout === 0 ? undefined : startTimeout(timeout, clock, expire))
     if (status.current !== 'idle') return
     status.moveTo('connecting')
     this.connect()

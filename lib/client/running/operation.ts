@@ -5,6 +5,7 @@ import { timeoutOf } from '../../connection/connection-options'
 import { ConnectionError, isUnsent, RpcError, type SerfError, TimeoutError } from '../../errors'
 import { type Call, needsOwnConnection } from '../../protocol/call'
 import { after$, type Clock } from '../../support/clock'
+import { timeUntil } from '../../support/timeout'
 import { lostInFlight, noConnectionInTime, noReplyAfterWait, noTurnInTime } from '../client-errors'
 import type { ResolvedClientOptions } from '../client-options'
 import type { ConnectionUsers } from '../reconnecting/connection-users'
@@ -60,8 +61,9 @@ export class Operation<T> implements Waiter, Observer<T> {
     const now = this.parts.clock.now()
     if (since !== undefined) this.waited = now - since
     if (this.timeout > 0 && !this.call.endless) this.deadline = now - this.waited + this.timeout
-    if (now < this.deadline) this.send()
-    else this.expire()
+    // `tags` may have waited for earlier changes. Any other call is only late if the process was blocked.
+    if (now >= this.deadline && this.call.ownConnection) this.expire()
+    else this.send()
   }
 
   /** Keeps the shared connection open, and the call alive after a loss. */
@@ -214,8 +216,7 @@ export class Operation<T> implements Waiter, Observer<T> {
 
   /** In ms; 0 is no limit. */
   private timeLeft(): number {
-    if (this.deadline === Infinity) return 0
-    return Math.max(1, Math.ceil(this.deadline - this.parts.clock.now()))
+    return this.deadline === Infinity ? 0 : timeUntil(this.deadline, this.parts.clock)
   }
 
   private pauseThen(next: () => void): void {

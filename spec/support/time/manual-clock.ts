@@ -33,6 +33,11 @@ export class ManualClock implements Clock {
       .sort((a, b) => a - b)
   }
 
+  /** Lets so many milliseconds pass in which nothing happens, as during an `execSync`. Timers then fire late. */
+  block(ms: number): void {
+    this.#now += ms
+  }
+
   /** Lets so many milliseconds pass, with all that happens in them. Each timer fires at its time. */
   async pass(ms: number): Promise<void> {
     const end = this.#now + ms
@@ -40,7 +45,7 @@ export class ManualClock implements Clock {
     for (;;) {
       const [next] = [...this.#timers].sort((a, b) => a.at - b.at)
       if (!next || next.at > end) break
-      this.#now = next.at
+      this.#now = Math.max(this.#now, next.at)
       this.#timers.delete(next)
       next.callback()
       await settle()
