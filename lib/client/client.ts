@@ -15,7 +15,6 @@ import { checkOptions, shown } from '../support/arguments'
 import { inSubscriberContext } from '../support/async-context'
 import { type Clock, systemClock } from '../support/clock'
 import { Commands } from '../commands/commands'
-import { nameInErrors } from '../connection/connection-errors'
 import { type SerfError, TimeoutError } from '../errors'
 import type { Member } from '../members/member'
 import type { Call, Steps } from '../protocol/call'
@@ -24,7 +23,8 @@ import { Dispatcher } from './running/dispatcher'
 import { type DrainCommand, drainTimeout } from './ending/drain'
 import { dropsInLog, type Gap, gapsOf } from './running/gaps'
 import { checkedTags, KEPT_TAGS_QUERY, type KeepTagsOptions, keepTagsOf } from './tags/keep-tags'
-import { currentHosts } from './members/host-names'
+import { currentMembers } from './members/current-members'
+import { KnownMembers } from './members/known-members'
 import { Lifecycle } from './ending/lifecycle'
 import { OwedAnswers } from './ending/owed-answers'
 import { ConnectionUsers } from './reconnecting/connection-users'
@@ -130,9 +130,11 @@ export class Client extends Commands {
     this.connection = connection
     this.dispatcher = dispatcher
     this.nodeTags = new NodeTags(dispatcher, status.status$, clock)
-    this.memberships = new SharedMemberships(dispatcher, connection.reconnected$, clock)
+    const known = new KnownMembers(status.status$, clock)
+    const membershipParts = { run: dispatcher.run, known, status$: status.status$, clock }
+    this.memberships = new SharedMemberships(membershipParts)
     this.lookup = lookupOf(
-      currentHosts(this.membership(), options.connections[0].timeout, clock).pipe(nameInErrors('lookup')),
+      currentMembers(this.memberships.of({}), membershipParts, options.connections[0].timeout),
     )
     this.status$ = inSubscriberContext(status.status$)
     this.draining$ = inSubscriberContext(draining$)
@@ -149,8 +151,9 @@ export class Client extends Commands {
    * 50 ms. An emitted map never changes. A member that has not changed is the same object in the next map.
    *
    * Shared and replayed: all subscribers with the same options share one stream and one list, and a late subscriber
-   * gets the current map at once. Completes when the client is closed. Errors as `stream` and `members` do. While the
-   * client reconnects, the last map remains.
+   * gets the current map at once. Completes when the client is closed. It fails for the same reasons as `stream` and
+   * `members`. While the agent is down, the last map remains, and a new subscriber gets it at once. If the client has
+   * never had a map, it waits for the agent.
    *
    * An agent that has just restarted lists only itself until it has rejoined its cluster. So after a reconnect, alive
    * members stay in the map for `rejoinGrace` ms even if the agent does not list them.
@@ -164,8 +167,8 @@ export class Client extends Commands {
   /**
    * Finds alive members by host name: `NODE.node.serf` is one member, and `VALUE.TAG.serf` all members with this tag,
    * in random order. Case does not matter. All other names go to `dns.lookup` of Node, which has the same arguments.
-   * For members, only the options `all` and `family` have an effect. Errors as `membership` does, and with `ENOTFOUND`
-   * if no alive member has the name. Without a connection, `lookup` uses the last known members.
+   * For members, the option `hints` has no effect. It fails with `ENOTFOUND` if no alive member has the name. While the
+   * agent is down, and after the client has ended, it uses the last known members.
    * @example
    * http.get('http://api.role.serf:8080/health', { lookup }, (response) => console.log(response.statusCode))
    */

@@ -31,6 +31,7 @@ export function filterMembers<M extends Member = Member>(
 
 /** Whether two maps have the same objects under the same names. */
 export function sameObjects(a: ReadonlyMap<string, Member>, b: ReadonlyMap<string, Member>): boolean {
+  if (a === b) return true
   if (a.size !== b.size) return false
   for (const [name, member] of a) if (b.get(name) !== member) return false
   return true

@@ -8,11 +8,14 @@ export class Broadcast<T> extends Observable<T> implements Observer<T> {
   private readonly observers = new Set<Observer<T>>()
   /** A copy of `observers`, so that a value only goes to those who had subscribed before it. */
   private copy: readonly Observer<T>[] | undefined
+  private latest: { value: T } | undefined
 
-  constructor() {
+  /** @param settings With `replay`, a new subscriber first gets the latest value. */
+  constructor(private readonly settings = { replay: false }) {
     super((subscriber) => {
       this.observers.add(subscriber)
       this.copy = undefined
+      if (this.latest) subscriber.next(this.latest.value)
       return () => {
         this.observers.delete(subscriber)
         this.copy = undefined
@@ -21,6 +24,7 @@ export class Broadcast<T> extends Observable<T> implements Observer<T> {
   }
 
   next(value: T): void {
+    if (this.settings.replay) this.latest = { value }
     for (const observer of (this.copy ??= [...this.observers])) observer.next(value)
   }
 

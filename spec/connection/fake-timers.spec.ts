@@ -59,6 +59,17 @@ describe('the fake timers of a test runner', () => {
     await expect(stats).resolves.toHaveProperty('agent')
   })
 
+  it('move by at most a minute with runOnlyPendingTimers(), whatever a client waits for', async () => {
+    jest.useFakeTimers()
+    using client = createClient({ ...where(), timeout: 0 })
+    client.stream('user').subscribe()
+    client.lookup('web-1.node.serf', () => undefined)
+    const before = Date.now()
+    jest.runOnlyPendingTimers()
+    expect(Date.now() - before).toBeLessThanOrEqual(60_000)
+    await valueOf(client.stats())
+  })
+
   it('rule the deadlines', async () => {
     const peer = new Peer()
     jest.useFakeTimers()

@@ -4,8 +4,11 @@ import { once } from 'node:events'
 import { Agent, createServer, get, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
+import { firstValueFrom, from } from 'rxjs'
 import { type Client, createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
+import { observe } from '../support/observe/recording'
+import { thrown } from '../support/observe/thrown'
 import { virtualClient } from '../support/peers/virtual-client'
 import { settle } from '../support/time/settle'
 import { until } from '../support/time/until'
@@ -128,7 +131,7 @@ it.each(['four.node.serf', '127.0.0.1'])(
   async (hostname) => {
     const request = new AsyncLocalStorage<string>()
     const lookup = client.lookup as (hostname: string, ...rest: unknown[]) => void
-    for (const given of [[], [4], [{ family: 4 }]]) {
+    for (const given of [[], [4], [{ family: 4 }], [undefined], [null]]) {
       let returned = false
       const result = new Promise((resolve) => {
         const callback = (...found: unknown[]) => resolve([returned, request.getStore(), ...found])
@@ -140,7 +143,57 @@ it.each(['four.node.serf', '127.0.0.1'])(
   },
 )
 
+it.each<[unknown[]]>([[[]], [[{}]], [[5, jest.fn()]], [['all', jest.fn()]], [[{ all: 1 }, jest.fn()]]])(
+  'lookup refuses the arguments %j as that of Node does',
+  (given) => {
+    const [ours, ofNode] = ['four.node.serf', '127.0.0.1'].map((hostname) =>
+      thrown(() => Reflect.apply(client.lookup, undefined, [hostname, ...given])),
+    )
+    expect(ours).toMatchObject({
+      code: expect.stringMatching(/^ERR_INVALID_ARG/),
+      message: (ofNode as Error).message,
+    })
+  },
+)
+
+it.each<[dns.LookupOptions, number[]]>([
+  [{ order: 'ipv4first' }, [4, 6]],
+  [{ verbatim: false }, [4, 6]],
+  [{ order: 'ipv6first' }, [6, 4]],
+])('lookup with %j sorts by family', async (options, families) => {
+  for (let round = 0; round < 20; round++)
+    expect((await find('yes.both.serf', { ...options, all: true })).map(({ family }) => family)).toEqual(
+      families,
+    )
+})
+
+it('lookup names an address once if several members have it', async () => {
+  agent.join({ name: 'api-1b', addr: '127.0.0.11', tags: api })
+  expect(await addresses('api-1b.node.serf')).toEqual(['127.0.0.11'])
+  expect(await addresses('api.role.serf')).toEqual(['127.0.0.11', '127.0.0.12', '127.0.0.13'])
+})
+
+it('lookup no longer finds a member that is gone, even if the agent is then alone', async () => {
+  await using small = await TestAgent.start({ members: [{ name: 'db' }] })
+  using own = createClient({ port: small.port, authKey: '' })
+  const isFound = () => promisify(own.lookup)('db.node.serf').then(Boolean, () => false)
+  expect(await isFound()).toBe(true)
+  small.reap('db')
+  await until('it is gone', async () => !(await isFound()))
+})
+
 describe('lookup while the agent is away', () => {
+  it('answers at once, with the members that membership() has read', async () => {
+    const { agent: down, client: virtual, clock } = virtualClient()
+    const Members = [{ Name: 'db', Status: 'alive', Addr: Buffer.of(10, 0, 0, 2) }]
+    down.answers.set('members', () => ({ body: { Members } }))
+    await firstValueFrom(virtual.membership({ resync: 1_000 }))
+    down.refusing = true
+    down.drop()
+    await clock.pass(5_000)
+    expect(await promisify(virtual.lookup)('db.node.serf')).toEqual({ address: '10.0.0.2', family: 4 })
+  })
+
   it('goes on with the last members, also when a restarted agent lists nobody else yet', async () => {
     const expected = await addresses('api.role.serf')
     await agent.stop()
@@ -161,7 +214,11 @@ describe('lookup while the agent is away', () => {
     await clock.pass(1_000)
     expect(clock.due({ held: true })).toEqual([])
     silent.silent.add('members')
-    await expect(found('x.node.serf')).rejects.toMatchObject({ code: 'ENOTFOUND' })
+    const waiting = observe(from(found('x.node.serf')))
+    await clock.pass(999)
+    expect(waiting.ended).toBe(false)
+    await clock.pass(1)
+    expect(waiting.error).toMatchObject({ code: 'ENOTFOUND' })
     virtual.close()
   })
 
@@ -183,8 +240,8 @@ describe('lookup while the agent is away', () => {
     await clock.pass(5_000)
     expect(await found('db.node.serf')).toEqual({ address: '10.0.0.2', family: 4 })
     expect(await found('own.node.serf')).toEqual({ address: '10.0.0.3', family: 4 })
-    await clock.pass(5_000)
-    lists(member('own', 3), member('new', 4))
+    // Alone for longer than `rejoinGrace`, the agent is believed.
+    await clock.pass(5_200)
     await expect(found('db.node.serf')).rejects.toMatchObject({ code: 'ENOTFOUND' })
     virtual.close()
   })

@@ -1,3 +1,4 @@
+import { firstValueFrom } from 'rxjs'
 import { createClient, type Member, type MembershipOptions } from 'serfx'
 import { memberOf } from '../support/agents/member-of'
 import { SerfAgent } from '../support/agents/serf-agent'
@@ -179,6 +180,71 @@ describe('membership', () => {
       }
       await clock.pass(50)
       expect(shown()).toBe('ac')
+    },
+  )
+
+  it('keeps them also for a program that subscribes for each request', async () => {
+    const { agent, client, clock, lists, maps } = following('abc')
+    const names = async () => [...(await firstValueFrom(client.membership())).keys()].join('')
+    await clock.pass(0)
+    maps.unsubscribe()
+    lists(memberOf('a'))
+    agent.drop()
+    await clock.pass(10_099)
+    expect(await names()).toBe('abc')
+    await clock.pass(1)
+    expect(await names()).toBe('a')
+  })
+
+  it('removes a member at once that the agent has listed after the reconnect, and then no longer', async () => {
+    const { agent, clock, event, lists, shown } = following('abc')
+    await clock.pass(0)
+    agent.drop()
+    await clock.pass(1_000)
+    lists(memberOf('a'), memberOf('b'))
+    event()
+    await clock.pass(100)
+    expect(shown()).toBe('ab')
+  })
+
+  it.each([
+    [2_000, 'abc'],
+    [20_000, 'a'],
+  ])('after a second restart that comes %d ms after the first, shows %s', async (pause, expected) => {
+    const { agent, client, clock, lists, maps } = following('abc')
+    await clock.pass(0)
+    maps.unsubscribe()
+    lists(memberOf('a'))
+    agent.drop()
+    await clock.pass(pause)
+    agent.refusing = true
+    agent.drop()
+    await clock.pass(30_000)
+    agent.refusing = false
+    await clock.pass(4_000)
+    expect([...(await firstValueFrom(client.membership())).keys()].join('')).toBe(expected)
+  })
+
+  it.each([
+    ['has lost its connection', 0],
+    ['was idle', 120_000],
+  ])(
+    'gives a new subscriber the last known members if the agent is down and the client %s',
+    async (_, idle) => {
+      const { agent, client, clock, lists, maps } = following('ab')
+      await clock.pass(0)
+      maps.unsubscribe()
+      await clock.pass(idle)
+      agent.refusing = true
+      agent.drop()
+      await clock.pass(0)
+      const late = observe(client.membership())
+      await clock.pass(0)
+      expect(late.values).toEqual(maps.values)
+      lists(memberOf('a'), memberOf('c'))
+      agent.refusing = false
+      await clock.pass(1_000)
+      expect([...(late.values.at(-1)?.keys() ?? [])]).toEqual(['a', 'b', 'c'])
     },
   )
 

@@ -1,6 +1,5 @@
 import {
   BehaviorSubject,
-  concat,
   defer,
   distinctUntilChanged,
   endWith,
@@ -19,15 +18,16 @@ import {
   tap,
   throwError,
 } from 'rxjs'
-import { checkMilliseconds, withDefaults } from '../../support/arguments'
-import { after$, type Clock } from '../../support/clock'
 import { ConnectionError, TimeoutError } from '../../errors'
 import { MEMBER_EVENT_TYPES } from '../../events/event'
-import { type Member, sameMember } from '../../members/member'
 import { sameObjects } from '../../members/filter-members'
+import type { Run } from '../../protocol/call'
 import { streamCall } from '../../protocol/calls/events'
 import { membersCall } from '../../protocol/calls/members'
-import type { Dispatcher } from '../running/dispatcher'
+import { checkMilliseconds, withDefaults } from '../../support/arguments'
+import { after$, type Clock } from '../../support/clock'
+import type { ClientStatus } from '../status'
+import { type KnownMembers, type Members, REJOIN_GRACE } from './known-members'
 
 /** When `membership` reads the agent's list, and how it treats a restarted agent. */
 export interface MembershipOptions {
@@ -47,7 +47,7 @@ export interface MembershipOptions {
 type ResolvedOptions = Readonly<Record<keyof MembershipOptions, number>>
 
 export function resolveMembershipOptions(given: MembershipOptions): ResolvedOptions {
-  const defaults = { resync: 60_000, rejoinGrace: 10_000 }
+  const defaults = { resync: 60_000, rejoinGrace: REJOIN_GRACE }
   const { resync, rejoinGrace } = withDefaults(given, defaults, 'the options of membership')
   return {
     resync: checkMilliseconds(resync, 0, 'the option resync'),
@@ -55,7 +55,13 @@ export function resolveMembershipOptions(given: MembershipOptions): ResolvedOpti
   }
 }
 
-export type Members = ReadonlyMap<string, Member>
+/** The parts of a client that `membership()` needs. */
+export interface MembershipParts {
+  readonly run: Run
+  readonly known: KnownMembers
+  readonly status$: Observable<ClientStatus>
+  readonly clock: Clock
+}
 
 /** The pause between two readings of the list, however many events arrive, in ms. */
 const PAUSE = 50
@@ -68,47 +74,51 @@ const CLUSTER_RESYNC = 5_000
  * changes cause no event. Both were seen with Serf 0.9.4 and 0.10.2.
  */
 export function membershipOf(
-  dispatcher: Dispatcher,
-  reconnected$: Observable<unknown>,
+  { run, known, status$, clock }: MembershipParts,
   { resync, rejoinGrace }: ResolvedOptions,
-  clock: Clock,
 ): Observable<Members> {
-  const list$ = dispatcher.run(membersCall()).pipe(retry({ delay: afterTimeoutOrLoss }))
-  const events$ = dispatcher.run(streamCall(MEMBER_EVENT_TYPES))
+  const list$ = run(membersCall()).pipe(retry({ delay: afterTimeoutOrLoss }))
+  const events$ = run(streamCall(MEMBER_EVENT_TYPES))
+  const agentDown$ = status$.pipe(filter((status) => status === 'reconnecting'))
+  const resync$ = defer(() => {
+    // An agent without a cluster reports every change with an event, so `CLUSTER_RESYNC` does not apply.
+    const limit = (known.current(rejoinGrace)?.size ?? 0) > 1 ? CLUSTER_RESYNC : Infinity
+    return resync === 0 ? NEVER : after$(Math.min(resync, limit), clock)
+  })
+  /** @param left How much of the grace period remained when the list was last read. */
+  const graceEnd$ = (left: number): Observable<void> =>
+    left > 0 ? after$(Math.max(0, known.graceLeft(rejoinGrace)), clock) : NEVER
+
   return defer(() => {
-    let members: Members = new Map()
     /** Whether the list may have changed since it was last requested. */
     const outdated = new BehaviorSubject(true)
-    /** Whether the agent may have restarted without having rejoined its cluster yet. */
-    let rejoining = false
-
-    const rejoining$ = reconnected$.pipe(
-      switchMap(() => concat(of(true), after$(rejoinGrace, clock).pipe(map(() => false)))),
-      tap((value) => {
-        rejoining = value
-        outdated.next(true)
-      }),
-    )
-    const resync$ = defer(() => {
-      if (resync === 0) return NEVER
-      // An agent without a cluster reports every change with an event, so `CLUSTER_RESYNC` does not apply.
-      return after$(members.size > 1 ? Math.min(resync, CLUSTER_RESYNC) : resync, clock)
-    })
-    const members$ = merge(outdated.pipe(filter(Boolean)), resync$).pipe(
+    let graceLeft = 0
+    const updated$ = defer(() => merge(outdated.pipe(filter(Boolean)), resync$, graceEnd$(graceLeft))).pipe(
       take(1),
       tap(() => outdated.next(false)),
       switchMap(() => list$),
-      map((listed) => (members = nextMembers(members, listed, rejoining))),
+      tap((listed) => {
+        graceLeft = known.graceLeft(rejoinGrace)
+        known.update(listed)
+      }),
       repeat({ delay: () => after$(PAUSE, clock) }),
-      distinctUntilChanged(sameObjects),
+    )
+    const reconnected$ = known.reconnected$.pipe(
+      tap(() => outdated.next(true)),
+      ignoreElements(),
     )
     const ended$ = events$.pipe(
       tap(() => outdated.next(true)),
       ignoreElements(),
       endWith(undefined),
     )
-    // `takeUntil` subscribes to the events before the list is read, so no change is missed.
-    return merge(members$, rejoining$.pipe(ignoreElements())).pipe(takeUntil(ended$))
+    return merge(reconnected$, updated$, agentDown$).pipe(
+      map(() => known.current(rejoinGrace)),
+      filter((members) => members !== undefined),
+      distinctUntilChanged(sameObjects),
+      // `takeUntil` subscribes to the events before the list is read, so no change is missed.
+      takeUntil(ended$),
+    )
   })
 }
 
@@ -116,21 +126,4 @@ export function membershipOf(
 function afterTimeoutOrLoss(error: unknown): Observable<unknown> {
   const isTemporary = error instanceof TimeoutError || error instanceof ConnectionError
   return isTemporary ? of('again') : throwError(() => error)
-}
-
-/**
- * Returns the listed members. While the agent rejoins its cluster, alive members stay even if they are not listed. Each
- * member keeps its place in the map, because an agent lists its members in a different order each time. A member that
- * has not changed stays the same object.
- */
-function nextMembers(known: Members, listed: readonly Member[], rejoining: boolean): Members {
-  const names = new Set(listed.map(({ name }) => name))
-  const members = new Map(
-    [...known].filter(([name, { status }]) => names.has(name) || (rejoining && status === 'alive')),
-  )
-  for (const member of listed) {
-    const before = members.get(member.name)
-    if (!before || !sameMember(before, member)) members.set(member.name, member)
-  }
-  return members
 }

@@ -1,31 +1,33 @@
-import { type Observable, ReplaySubject, share } from 'rxjs'
-import { inSubscriberContext } from '../../support/async-context'
-import type { Clock } from '../../support/clock'
+import { type Observable, share } from 'rxjs'
 import { nameInErrors } from '../../connection/connection-errors'
-import type { Dispatcher } from '../running/dispatcher'
-import { type Members, membershipOf, type MembershipOptions, resolveMembershipOptions } from './membership'
+import { inSubscriberContext } from '../../support/async-context'
+import { Broadcast } from '../../support/broadcast'
+import type { Members } from './known-members'
+import {
+  membershipOf,
+  type MembershipOptions,
+  type MembershipParts,
+  resolveMembershipOptions,
+} from './membership'
 
-/** Keeps one map of members for all subscribers with the same options. See `Client.membership`. */
+/** Reads the agent's list once for all subscribers with the same options. See `Client.membership`. */
 export class SharedMemberships {
   private readonly memberships = new Map<string, Observable<Members>>()
 
-  constructor(
-    private readonly dispatcher: Dispatcher,
-    private readonly reconnected$: Observable<unknown>,
-    private readonly clock: Clock,
-  ) {}
+  constructor(private readonly parts: MembershipParts) {}
 
   of(options: MembershipOptions): Observable<Members> {
     const resolved = resolveMembershipOptions(options)
     const key = JSON.stringify(resolved)
-    const known = this.memberships.get(key)
-    if (known) return known
-    const shared$ = membershipOf(this.dispatcher, this.reconnected$, resolved, this.clock).pipe(
-      share({ connector: () => new ReplaySubject(1) }),
-      nameInErrors('membership'),
-    )
-    const membership$ = inSubscriberContext(shared$)
-    this.memberships.set(key, membership$)
+    let membership$ = this.memberships.get(key)
+    if (!membership$) {
+      membership$ = membershipOf(this.parts, resolved).pipe(
+        share({ connector: () => new Broadcast<Members>({ replay: true }) }),
+        nameInErrors('membership'),
+        inSubscriberContext,
+      )
+      this.memberships.set(key, membership$)
+    }
     return membership$
   }
 }

@@ -1,5 +1,4 @@
 import { Subject } from 'rxjs'
-import { MAX_TIMEOUT } from '../../support/arguments'
 import type { Clock, Timer } from '../../support/clock'
 
 /**
@@ -7,6 +6,8 @@ import type { Clock, Timer } from '../../support/clock'
  * an agent can crash when a stream ends under load.
  */
 const UNUSED_TIMEOUT = 60_000
+/** In ms. This short timer is renewed, because a test with fake timers may move its clock to the last timer. */
+const KEEP_ALIVE_PERIOD = 10_000
 
 /** The calls of a client, and its answers to queries, that use its connection. They keep the process alive. */
 export class ConnectionUsers {
@@ -66,7 +67,7 @@ export class ConnectionUsers {
 
   private holdProcess(): void {
     if (this.closed) return
-    this.keepAlive = this.clock.after(MAX_TIMEOUT, () => this.holdProcess())
+    this.keepAlive = this.clock.after(KEEP_ALIVE_PERIOD, () => this.holdProcess())
     this.keepAlive.ref()
   }
 }

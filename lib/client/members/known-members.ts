@@ -1,0 +1,85 @@
+import { type Observable, pairwise, Subject } from 'rxjs'
+import { type Member, sameMember } from '../../members/member'
+import type { Clock } from '../../support/clock'
+import type { ClientStatus } from '../status'
+
+export type Members = ReadonlyMap<string, Member>
+
+/** The default of the option `rejoinGrace`, in ms. */
+export const REJOIN_GRACE = 10_000
+
+/**
+ * The members that the agent has listed last. `membership()` and `lookup` share this memory, and it outlives their
+ * subscribers and the connection.
+ *
+ * An agent that has restarted lists only itself until it has rejoined its cluster. So after a reconnect, the alive
+ * members are *unconfirmed* until the agent lists them again, and are kept for a grace period.
+ */
+export class KnownMembers {
+  /** Emits when the client has a connection again after it had none. */
+  readonly reconnected$ = new Subject<void>()
+  /** Including the unconfirmed ones. `undefined` before the first list. */
+  private members: Members | undefined
+  private unconfirmed = new Set<string>()
+  /** Times of the clock. `disconnectedAt` is `Infinity` while there is a connection. */
+  private reconnectedAt = -Infinity
+  private disconnectedAt = Infinity
+  /** Subscribers may choose different periods, and the memory must serve all of them. */
+  private longestGrace = REJOIN_GRACE
+
+  constructor(
+    status$: Observable<ClientStatus>,
+    private readonly clock: Clock,
+  ) {
+    status$.pipe(pairwise()).subscribe(([before, status]) => {
+      if (before === 'ready') this.disconnectedAt = clock.now()
+      else if (status === 'ready') this.onConnected(before === 'reconnecting')
+    })
+  }
+
+  /** The members, with the unconfirmed ones for the first `grace` ms after a reconnect. */
+  current(grace: number): Members | undefined {
+    const { members, unconfirmed } = this
+    this.longestGrace = Math.max(this.longestGrace, grace)
+    if (!members || unconfirmed.size === 0 || this.graceLeft(grace) > 0) return members
+    return new Map([...members].filter(([name]) => !unconfirmed.has(name)))
+  }
+
+  /** How many ms of a grace period remain. The time stands still while there is no connection. */
+  graceLeft(grace: number): number {
+    return this.reconnectedAt + grace - Math.min(this.clock.now(), this.disconnectedAt)
+  }
+
+  /** Takes over the agent's list. The map stays the same object if nothing has changed. */
+  update(listed: readonly Member[]): void {
+    if (this.graceLeft(this.longestGrace) <= 0) this.unconfirmed.clear()
+    const { members = new Map<string, Member>(), unconfirmed } = this
+    if (unconfirmed.size > 0) for (const { name } of listed) unconfirmed.delete(name)
+    const changed = listed.filter((member) => {
+      const before = members.get(member.name)
+      return !before || !sameMember(before, member)
+    })
+    const size = listed.length + unconfirmed.size
+    if (this.members && changed.length === 0 && members.size === size) return
+
+    // Each member keeps its place in the map, because an agent lists them in a different order each time.
+    const next = new Map(members)
+    for (const member of changed) next.set(member.name, member)
+    if (next.size > size) {
+      const names = new Set(listed.map(({ name }) => name))
+      for (const name of next.keys()) if (!names.has(name) && !unconfirmed.has(name)) next.delete(name)
+    }
+    this.members = next
+  }
+
+  private onConnected(isReconnect: boolean): void {
+    const members = this.current(this.longestGrace)
+    this.disconnectedAt = Infinity
+    if (!isReconnect) return
+    this.members = members
+    const alive = [...(members?.values() ?? [])].filter(({ status }) => status === 'alive')
+    this.unconfirmed = new Set(alive.map(({ name }) => name))
+    this.reconnectedAt = this.clock.now()
+    this.reconnected$.next()
+  }
+}
