@@ -1,17 +1,5 @@
 import type * as dns from 'node:dns'
-import {
-  EMPTY,
-  firstValueFrom,
-  isObservable,
-  NEVER,
-  type Observable,
-  of,
-  retry,
-  Subject,
-  takeUntil,
-  throwError,
-} from 'rxjs'
-import { checkOptions, shown } from '../support/arguments'
+import { EMPTY, firstValueFrom, type Observable, of, retry, Subject, takeUntil, throwError } from 'rxjs'
 import { inSubscriberContext } from '../support/async-context'
 import { type Clock, systemClock } from '../support/clock'
 import { Commands } from '../commands/commands'
@@ -22,7 +10,8 @@ import { type ClientOptions, type ResolvedClientOptions, resolveClientOptions } 
 import { Dispatcher } from './running/dispatcher'
 import { type DrainCommand, drainTimeout } from './ending/drain'
 import { dropsInLog, type Gap, gapsOf } from './running/gaps'
-import { checkedTags, KEPT_TAGS_QUERY, type KeepTagsOptions, keepTagsOf } from './tags/keep-tags'
+import { KEPT_TAGS_QUERY } from './tags/other-programs'
+import { type KeepTagsOptions, keepTagsOf, type KeepTagsParts } from './tags/keep-tags'
 import { currentMembers } from './members/current-members'
 import { KnownMembers } from './members/known-members'
 import { Lifecycle } from './ending/lifecycle'
@@ -62,7 +51,7 @@ export class Client extends Commands {
   private readonly connection: SharedConnection
   private readonly dispatcher: Dispatcher
   private readonly memberships: SharedMemberships
-  private readonly nodeTags: NodeTags
+  private readonly tagParts: KeepTagsParts
 
   /**
    * Emits the current status of the connection (replayed), then each change, and completes after `closed`. Never
@@ -129,14 +118,15 @@ export class Client extends Commands {
     this.lifecycle = lifecycle
     this.connection = connection
     this.dispatcher = dispatcher
-    this.nodeTags = new NodeTags(dispatcher, status.status$, clock)
-    const known = new KnownMembers(status.status$, clock)
-    const membershipParts = { run: dispatcher.run, known, status$: status.status$, clock }
+    const { status$ } = status
+    this.tagParts = { dispatcher, nodeTags: new NodeTags(dispatcher), allWanted: new Set(), status$, clock }
+    const known = new KnownMembers(status$, clock)
+    const membershipParts = { run: dispatcher.run, known, status$, clock }
     this.memberships = new SharedMemberships(membershipParts)
     this.lookup = lookupOf(
       currentMembers(this.memberships.of({}), membershipParts, options.connections[0].timeout),
     )
-    this.status$ = inSubscriberContext(status.status$)
+    this.status$ = inSubscriberContext(status$)
     this.draining$ = inSubscriberContext(draining$)
 
     const gaps = new Subject<Gap>()
@@ -209,11 +199,12 @@ export class Client extends Commands {
    * Keeps tags set on the agent's node. An agent forgets tags when it restarts or is reloaded, and other programs
    * change them. So the client checks the tags every 3 s and after each reconnect. It sets a missing tag at once. It
    * corrects a wrong value once two checks in a row have found it. It does not undo `tags` calls of the same client.
+   * If several `keepTags` of one client have the same tag, the newest value wins for as long as its `keepTags` runs.
    *
    * Emits `undefined` when the tags are set, and each time some had to be set again. Cold. It keeps the client
    * connected, as a stream does. Completes when the client is closed or drained; `drain` first sets the latest tags.
    * Unsubscribing leaves the tags as they are. Errors as `stream` does, and with `RpcError` when all tags together need
-   * more than 512 bytes. After any other failure it tries again.
+   * more than 512 bytes. After any other failure it tries again, with a warning if the agent keeps refusing.
    * @param tags The tags, or an Observable of tags. Each value replaces the previous one, and the last value is kept
    *   when the Observable completes. An error of the Observable is passed on. Other tags of the node stay as they are.
    * @param options.until When this Observable emits, the tags are removed, and `keepTags` completes. Tags that another
@@ -222,23 +213,19 @@ export class Client extends Commands {
    * @example
    * keepTags({ role: 'web', port: '8080' }).subscribe()
    */
-  readonly keepTags = (tags: Tags | Observable<Tags>, options: KeepTagsOptions = {}): Observable<void> => {
-    const tags$ = isObservable(tags) ? tags : of(checkedTags(tags))
-    const { until = NEVER } = checkOptions(options, { until: true }, 'the options of keepTags')
-    if (!isObservable(until))
-      throw new TypeError(`the option until must be an Observable, not ${shown(until)}`)
-    return inSubscriberContext(keepTagsOf(this.nodeTags, tags$, until))
-  }
+  readonly keepTags = (tags: Tags | Observable<Tags>, options: KeepTagsOptions = {}): Observable<void> =>
+    keepTagsOf(this.tagParts, tags, options)
 
   /**
    * Sets and removes tags of the agent's own member. A tag that is in both arguments is set. Cold. Emits `undefined`
-   * once the agent has done it. `RpcError` (`AGENT_ERROR`) when all tags together need more than 512 bytes. Then
-   * nothing has changed. `keepTags` of the same client does not undo the change.
+   * once the agent has done it. `keepTags` of the same client does not undo the change. It fails with `RpcError`
+   * (`AGENT_ERROR`) if all tags together need more than 512 bytes. The member then keeps its old tags, but an agent with
+   * a `tags_file` has saved the new ones, and will not start again until you set smaller ones.
    * @example
    * tags({ role: 'web' }, ['draining']).subscribe()
    */
   override readonly tags = (set: Tags, remove: readonly string[] = []): Observable<void> =>
-    this.nodeTags.change(set, remove)
+    this.tagParts.nodeTags.change(set, remove)
 
   /**
    * Makes the agent leave its cluster and exit, which takes a few seconds, and then ends this client as `close()` does.

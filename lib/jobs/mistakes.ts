@@ -1,12 +1,6 @@
 /** Mistakes that only cause a warning, because programs that make them still run their jobs. */
 import { shown } from '../support/arguments'
-
-const printed = new Set<string>()
-
-function warnOnce(message: string): void {
-  if (!printed.has(message)) process.emitWarning(message, 'SerfxWarning')
-  printed.add(message)
-}
+import { warnOnce } from '../support/warning'
 
 /** Warns of an argument to a method that takes none, unless the method seems to have been called as a callback. */
 export function warnOfArgument(args: readonly unknown[], message: string): void {

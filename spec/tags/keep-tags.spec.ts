@@ -1,7 +1,8 @@
-import { BehaviorSubject, NEVER, type Observable, of, Subject, throwError } from 'rxjs'
+import { BehaviorSubject, NEVER, type Observable, of, Subject, switchMap, throwError } from 'rxjs'
 import { type Client, type ClientOptions, createClient } from 'serfx'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { observe } from '../support/observe/recording'
+import { recordWarnings } from '../support/observe/warnings'
 import { valueOf } from '../support/observe/values'
 import { virtualClient } from '../support/peers/virtual-client'
 import { settle } from '../support/time/settle'
@@ -78,6 +79,23 @@ describe('keepTags, on a real agent', () => {
     await valueOf(client.drain())
     expect(kept).toMatchObject({ completed: true, error: undefined })
     expect(await tagsOf(observer)).toEqual({ zone: 'a', role: 'web' })
+  })
+
+  it('removes its tags at drain() if until is draining$', async () => {
+    const client = open()
+    await keep(client, { role: 'web' }, client.draining$)
+    await valueOf(client.drain())
+    expect(await tagsOf(observer)).toEqual({ zone: 'a' })
+  })
+
+  it('removes its tags if one signal first begins a drain and then reaches until', async () => {
+    const client = open()
+    const signal$ = new Subject<void>()
+    const drained = observe(signal$.pipe(switchMap(client.drain)))
+    await keep(client, { role: 'web' }, signal$)
+    signal$.next()
+    await drained.reaches(1)
+    expect(await tagsOf(observer)).toEqual({ zone: 'a' })
   })
 
   it('loses no tag of four services of one node that restart all the time', async () => {
@@ -162,6 +180,7 @@ describe('keepTags', () => {
   it.each(['gives no reply to tags', 'gives no reply to stats', 'refuses for another reason than the size'])(
     'tries again when the agent %s',
     async (fault) => {
+      using _warnings = recordWarnings()
       const { client, agent, clock, node: own } = node({ timeout: 1_000 })
       const set = agent.answers.get('tags')
       if (fault.startsWith('refuses')) agent.answers.set('tags', () => ({ error: 'timeout waiting' }))
@@ -201,17 +220,54 @@ describe('keepTags', () => {
     expect(seen).toMatchObject({ values: times(6), ended: false })
   })
 
-  it('no longer waits for older tags when newer ones come, and removes what it was setting', async () => {
+  it('finishes a change that has begun, and then sets only the newest of the tags that have come meanwhile', async () => {
     const { tags$, seen, agent, node: own, clock } = await keeping()
     agent.silent.add('tags')
     tags$.next({ a: '1', b: '1' })
     await settle()
+    for (const a of ['2', '3', '4']) {
+      tags$.next({ a })
+      await clock.pass(100)
+    }
+    const [first, second] = agent.asked('tags')
+    expect(second).toBeUndefined()
     agent.silent.clear()
     own.tags = { a: '1', b: '1', other: 'x' }
-    tags$.next({ a: '2' })
+    first?.connection.reply(first.seq)
     await clock.pass(0)
-    expect(own.tags).toEqual({ a: '2', other: 'x' })
-    expect(seen.values).toHaveLength(1)
+    await settle()
+    expect(own.tags).toEqual({ a: '4', other: 'x' })
+    expect(agent.asked('tags')).toHaveLength(2)
+    expect(seen.values).toHaveLength(2)
+  })
+
+  it('gives a tag the value of the newest keepTags of the client, for as long as that runs', async () => {
+    const { client, agent, clock, node: own } = node()
+    const done$ = new Subject<void>()
+    observe(client.keepTags({ role: 'web', state: 'up' }))
+    await settle()
+    const newer = observe(client.keepTags({ state: 'maintenance' }, { until: done$ }))
+    await clock.pass(30_000)
+    expect(own.tags).toEqual({ role: 'web', state: 'maintenance' })
+    expect(agent.asked('tags')).toHaveLength(2)
+    done$.next()
+    await newer.ends()
+    expect(own.tags).toEqual({ role: 'web', state: 'up' })
+  })
+
+  it('warns once if the agent keeps refusing, with its reason, and goes on', async () => {
+    using warnings = recordWarnings()
+    const { client, agent, clock, node: own } = node()
+    const set = agent.answers.get('tags')
+    agent.answers.set('tags', () => ({ error: 'open /etc/serf/tags.json: permission denied' }))
+    observe(client.keepTags({ role: 'web' }))
+    await clock.pass(1_000)
+    expect(warnings.messages).toEqual([])
+    await clock.pass(30_000)
+    expect(warnings.messages).toEqual([expect.stringMatching(/^keepTags: .*tags.json: permission denied/)])
+    if (set) agent.answers.set('tags', set)
+    await clock.pass(3_000)
+    expect(own.tags).toEqual({ role: 'web' })
   })
 
   it('does not put back what tags() of the same client has changed, unless the agent has refused that', async () => {

@@ -1,12 +1,18 @@
 import {
+  BehaviorSubject,
   catchError,
   combineLatest,
   concat,
   concatMap,
   defer,
+  distinctUntilChanged,
   EMPTY,
   endWith,
+  filter,
+  finalize,
   ignoreElements,
+  isObservable,
+  map,
   merge,
   type Observable,
   of,
@@ -15,17 +21,20 @@ import {
   takeUntil,
   tap,
 } from 'rxjs'
-import { checkDictionary } from '../../support/arguments'
 import { nameInErrors } from '../../connection/connection-errors'
 import { RpcError } from '../../errors'
-import { respond } from '../../events/respond'
 import type { Run } from '../../protocol/call'
 import { statsCall } from '../../protocol/calls/agent'
-import { streamCall } from '../../protocol/calls/events'
-import { queryCall } from '../../protocol/calls/queries'
 import { tagsCall } from '../../protocol/calls/tags'
-import { after$ } from '../../support/clock'
+import { checkDictionary, checkOptions, shown } from '../../support/arguments'
+import { inSubscriberContext } from '../../support/async-context'
+import { after$, type Clock } from '../../support/clock'
+import { warn } from '../../support/warning'
+import type { Dispatcher } from '../running/dispatcher'
+import type { ClientStatus } from '../status'
 import type { NodeTags, Tags } from './node-tags'
+import { answerOthers, keptByOthers } from './other-programs'
+import { WantedTags } from './wanted-tags'
 
 /** How `keepTags` ends. */
 export interface KeepTagsOptions {
@@ -36,152 +45,167 @@ export interface KeepTagsOptions {
   until?: Observable<unknown> | undefined
 }
 
-/**
- * A program sends this query before its `keepTags` removes tags, to ask the other programs on the node which of them
- * they keep too. They answer at once or not at all.
- */
-export const KEPT_TAGS_QUERY = 'keep-tags'
+/** The parts of a client that `keepTags` needs. */
+export interface KeepTagsParts {
+  readonly dispatcher: Dispatcher
+  readonly nodeTags: NodeTags
+  readonly allWanted: Set<WantedTags>
+  readonly status$: Observable<ClientStatus>
+  readonly clock: Clock
+}
 
 /** The pause between two checks of the tags, in ms. */
 const CHECK_INTERVAL = 3_000
 /** How long the last change before the end may take, in ms. */
 const LAST_CHANGE_TIMEOUT = 5_000
-/** How long `keepTags` waits for the answers to {@link KEPT_TAGS_QUERY}, in ms. */
-const KEPT_TAGS_TIMEOUT = 1_000
 
-export const checkedTags = (tags: Tags): Tags => checkDictionary(tags, 'the tags of keepTags')
+const checkedTags = (tags: Tags): Tags => checkDictionary(tags, 'the tags of keepTags')
 
 /** See `Client.keepTags`. */
-export const keepTagsOf = (
-  node: NodeTags,
-  tags$: Observable<Tags>,
-  until$: Observable<unknown>,
-): Observable<void> => defer(() => new TagKeeper(node).keep(tags$, until$)).pipe(nameInErrors('keepTags'))
+export function keepTagsOf(
+  parts: KeepTagsParts,
+  tags: Tags | Observable<Tags>,
+  options: KeepTagsOptions,
+): Observable<void> {
+  const tags$ = isObservable(tags) ? tags.pipe(map(checkedTags)) : of(checkedTags(tags))
+  const { until } = checkOptions(options, { until: true }, 'the options of keepTags')
+  if (until !== undefined && !isObservable(until))
+    throw new TypeError(`the option until must be an Observable, not ${shown(until)}`)
+  return defer(() => new TagKeeper(parts).keep(tags$, until)).pipe(
+    nameInErrors('keepTags'),
+    inSubscriberContext,
+  )
+}
 
-/** Checks the tags of the node again and again, and corrects wrong tags. */
+/** Checks the tags of the node again and again, and corrects wrong ones. */
 class TagKeeper {
-  /** The value that each tag is to have. `undefined` means that the tag is to be removed. */
-  private readonly wanted = new Map<string, string | undefined>()
-  /** Whether all wanted tags have been set or removed since `tags$` last emitted. */
-  private allSet = false
+  private readonly wanted: WantedTags
+  /** Whether new tags have come since the latest check began. */
+  private readonly outdated = new BehaviorSubject(false)
+  /** How often new tags have come, and up to which of them the agent has set them. */
+  private version = 0
+  private versionSet = 0
   /** The tags of the node at the previous check. */
   private previous = new Map<string, string>()
+  /** How many changes the agent has refused since it last accepted one. */
+  private refusals = 0
 
-  constructor(private readonly node: NodeTags) {}
+  constructor(private readonly parts: KeepTagsParts) {
+    this.wanted = new WantedTags(parts.allWanted)
+  }
 
-  keep(tags$: Observable<Tags>, until$: Observable<unknown>): Observable<void> {
-    const { changes$, clock, dispatcher, status$ } = this.node
-    const wanted$ = tags$.pipe(tap((tags) => this.want(checkedTags(tags))))
-    const check$ = dispatcher
-      .runSteps('keepTags', (run) => this.check(run))
-      .pipe(
-        catchError((error: unknown) => {
-          if (error instanceof RpcError && error.reason === 'TOO_LARGE') throw error
-          return EMPTY // The next check tries again.
-        }),
-      )
-    const checks$ = combineLatest([status$, wanted$]).pipe(
-      switchMap(([status]) =>
-        status === 'ready' ? check$.pipe(repeat({ delay: () => after$(CHECK_INTERVAL, clock) })) : EMPTY,
+  keep(tags$: Observable<Tags>, until$: Observable<unknown> | undefined): Observable<void> {
+    const { nodeTags, status$ } = this.parts
+    const hasTags$ = tags$.pipe(
+      map((tags) => this.want(tags)),
+      distinctUntilChanged(),
+    )
+    const checks$ = combineLatest([status$, hasTags$]).pipe(
+      switchMap(([status]) => (status === 'ready' ? this.checks() : EMPTY)),
+    )
+    const adopted$ = nodeTags.changes$.pipe(
+      tap(({ set, removed }) => this.wanted.adopt(set, removed)),
+      ignoreElements(),
+    )
+    return concat(
+      merge(checks$, adopted$).pipe(takeUntil(this.end(until$))),
+      defer(() => this.lastChange()),
+    ).pipe(finalize(() => this.wanted.end()))
+  }
+
+  /** Emits when `until$` does, or when the client begins to end. */
+  private end(until$: Observable<unknown> | undefined): Observable<unknown> {
+    const clientEnds$ = answerOthers(this.parts.dispatcher.run, (tag) => this.wanted.has(tag))
+    if (!until$) return clientEnds$.pipe(endWith(undefined))
+    // One signal often causes both. The promise lets `until$` win, whichever of them the signal reaches first.
+    return merge(
+      until$.pipe(tap(() => this.wantNothing())),
+      concat(
+        clientEnds$,
+        defer(() => Promise.resolve()),
       ),
     )
-    const clientChanges$ = changes$.pipe(tap(({ set, removed }) => this.adopt(set, removed)))
-    // This stream completes when the client begins to end. Until then it keeps the client connected, and delivers the
-    // questions of other programs on the node.
-    const clientEnded$ = dispatcher.run(streamCall(`query:${KEPT_TAGS_QUERY}`)).pipe(
-      respond(({ text }) => this.answerOthers(text), { onError: () => undefined }),
-      ignoreElements(),
-      endWith(undefined),
-    )
-    const stopped$ = until$.pipe(tap(() => this.want({})))
-    return concat(
-      merge(checks$, clientChanges$.pipe(ignoreElements())).pipe(takeUntil(merge(clientEnded$, stopped$))),
-      defer(() => this.lastChange()),
-    )
+  }
+
+  private wantNothing(): void {
+    this.wanted.replace({})
+    this.version++
   }
 
   private want(tags: Tags): void {
-    for (const tag of this.wanted.keys()) this.wanted.set(tag, undefined)
-    for (const [tag, value] of Object.entries(tags)) this.wanted.set(tag, asReturned(value))
-    this.allSet = false
+    this.wanted.replace(tags)
+    this.version++
+    this.outdated.next(true)
   }
 
-  /** Adopts the changes that the same client makes with `tags()`, so that the next check does not undo them. */
-  private adopt(set: Tags, removed: readonly string[]): void {
-    for (const tag of removed) this.wanted.delete(tag)
-    for (const [tag, value] of Object.entries(set))
-      if (this.wanted.has(tag)) this.wanted.set(tag, asReturned(value))
+  /** A check that has begun may finish. Otherwise tags that change faster than the agent replies would never be set. */
+  private checks(): Observable<void> {
+    const { clock, dispatcher } = this.parts
+    const due$ = merge(this.outdated.pipe(filter(Boolean)), after$(CHECK_INTERVAL, clock))
+    return defer(() => {
+      this.outdated.next(false)
+      return dispatcher.runSteps('keepTags', (run) => this.check(run))
+    }).pipe(
+      catchError((error: unknown) => this.afterFailure(error)),
+      repeat({ delay: () => due$ }),
+    )
   }
 
-  /** Emits when the tags of the latest value of `tags$` are set, and each time some had to be set again. */
+  /** The next check tries again. One refusal is no news: after a slow broadcast, the tags are set all the same. */
+  private afterFailure(error: unknown): Observable<never> {
+    if (!(error instanceof RpcError)) return EMPTY
+    if (error.reason === 'TOO_LARGE') throw error
+    if (++this.refusals === 2) warn(`${error.message}. It keeps trying.`)
+    return EMPTY
+  }
+
+  /** Emits when new tags are set, and each time some had to be set again. */
   private check(run: Run): Observable<void> {
-    return this.node.inTurn(run(statsCall()).pipe(concatMap(({ tags }) => this.correct(run, tags))))
+    return this.parts.nodeTags.inTurn(run(statsCall()).pipe(concatMap(({ tags }) => this.correct(run, tags))))
   }
 
   private correct(run: Run, tags: Tags): Observable<void> {
+    const { version } = this
+    const isNew = version !== this.versionSet
     const found = new Map(Object.entries(tags))
-    const wrong = [...this.wanted].filter(([tag, value]) => {
+    const targets = this.wanted.targets()
+    const wrong = [...targets].filter(([tag, value]) => {
       const current = found.get(tag)
       if (current === value) return false
       // During an upgrade, the next release of this program may already run and have set a value of its own. So a
       // different value is only corrected if two checks in a row find it, which gives this program time to end.
-      return !this.allSet || current === undefined || current === this.previous.get(tag)
+      return isNew || current === undefined || current === this.previous.get(tag)
     })
     this.previous = found
-    if (wrong.length === 0 && this.allSet) return EMPTY
+    if (wrong.length === 0) this.refusals = 0
+    if (wrong.length === 0 && !isNew) return EMPTY
     const set = wrong.filter((entry): entry is [string, string] => entry[1] !== undefined)
     const remove = wrong.filter(([, value]) => value === undefined).map(([tag]) => tag)
+    const removed = [...targets.keys()].filter((tag) => !this.wanted.has(tag))
     const corrected$ = wrong.length === 0 ? of(undefined) : run(tagsCall(Object.fromEntries(set), remove))
-    return corrected$.pipe(tap(() => this.onAllSet()))
+    return corrected$.pipe(
+      tap(() => {
+        this.versionSet = version
+        this.refusals = 0
+        this.wanted.release(removed)
+      }),
+    )
   }
 
-  private onAllSet(): void {
-    this.allSet = true
-    // From now on another program may set the tags that have been removed.
-    for (const [tag, value] of this.wanted) if (value === undefined) this.wanted.delete(tag)
-  }
-
-  /** Called before `keepTags` completes: sets and removes the tags that no check has changed yet. */
+  /** Before `keepTags` completes, this sets and removes the tags that no check has changed yet. */
   private lastChange(): Observable<never> {
-    const { clock, dispatcher } = this.node
-    if (this.allSet || this.wanted.size === 0) return EMPTY
+    const { clock, dispatcher } = this.parts
+    const targets = this.wanted.targets()
+    if (this.version === this.versionSet || targets.size === 0) return EMPTY
+    const toRemove = [...targets.keys()].filter((tag) => targets.get(tag) === undefined)
     return dispatcher
-      .runSteps('keepTags', (run) => concat(this.excludeTagsOfOthers(run), this.check(run)))
+      .runSteps('keepTags', (run) =>
+        concat(keptByOthers(run, toRemove).pipe(map((kept) => this.wanted.release(kept))), this.check(run)),
+      )
       .pipe(
         ignoreElements(),
         catchError(() => EMPTY),
         takeUntil(after$(LAST_CHANGE_TIMEOUT, clock)),
       )
   }
-
-  /**
-   * Before tags are removed: asks the other programs on the node which of these tags they keep too, so that those tags
-   * do not disappear for some seconds. An agent accepts only the first answer, so a third program sets its tags again
-   * with its next check.
-   */
-  private excludeTagsOfOthers(run: Run): Observable<never> {
-    const removed = [...this.wanted.keys()].filter((tag) => this.wanted.get(tag) === undefined)
-    if (removed.length === 0) return EMPTY
-    return run(statsCall()).pipe(
-      concatMap(({ agent }) => {
-        const options = { filterNodes: [agent.name], timeout: KEPT_TAGS_TIMEOUT }
-        return run(queryCall(KEPT_TAGS_QUERY, JSON.stringify(removed), options))
-      }),
-      tap((answer) => {
-        const kept = answer.type === 'response' ? (JSON.parse(answer.text) as string[]) : []
-        for (const tag of kept) this.wanted.delete(tag)
-      }),
-      ignoreElements(),
-      catchError(() => EMPTY),
-    )
-  }
-
-  /** Answers {@link excludeTagsOfOthers} of another program with the tags that this program keeps too. */
-  private answerOthers(question: string): string | undefined {
-    const kept = (JSON.parse(question) as string[]).filter((tag) => this.wanted.get(tag) !== undefined)
-    return kept.length > 0 ? JSON.stringify(kept) : undefined
-  }
 }
-
-/** A tag as the agent returns it, with U+FFFD in place of half a surrogate pair. */
-const asReturned = (value: string): string => Buffer.from(value).toString()

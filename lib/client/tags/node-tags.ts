@@ -1,9 +1,7 @@
 import { defer, finalize, from, type Observable, Subject, switchMap, tap } from 'rxjs'
 import { checkDictionary } from '../../support/arguments'
-import type { Clock } from '../../support/clock'
 import { tagsCall } from '../../protocol/calls/tags'
 import type { Dispatcher } from '../running/dispatcher'
-import type { ClientStatus } from '../status'
 
 /** The tags of a node, by name. */
 export type Tags = Record<string, string>
@@ -20,12 +18,9 @@ export class NodeTags {
   readonly changes$: Observable<TagChange> = this.changes
   /** Resolves when all changes that have been subscribed so far have ended. */
   private idle: Promise<void> = Promise.resolve()
+  private unfinished = 0
 
-  constructor(
-    readonly dispatcher: Dispatcher,
-    readonly status$: Observable<ClientStatus>,
-    readonly clock: Clock,
-  ) {}
+  constructor(private readonly dispatcher: Dispatcher) {}
 
   /** See `Client.tags`. */
   change(tags: Tags, remove: readonly string[]): Observable<void> {
@@ -47,9 +42,12 @@ export class NodeTags {
       let end = (): void => undefined
       const ended = new Promise<void>((resolve) => (end = resolve))
       this.idle = idle.then(() => ended)
-      return from(idle).pipe(
-        switchMap(() => change$),
-        finalize(end),
+      const inTurn$ = this.unfinished++ === 0 ? change$ : from(idle).pipe(switchMap(() => change$))
+      return inTurn$.pipe(
+        finalize(() => {
+          this.unfinished--
+          end()
+        }),
       )
     })
   }
