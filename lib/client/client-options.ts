@@ -26,7 +26,8 @@ export interface ReconnectOptions {
   maxDelay?: number | undefined
   /**
    * The client gives up after this many failed attempts to reconnect. Then all waiting commands and streams fail.
-   * Default: no limit. 0 means `reconnect: false`.
+   * Attempts after a pause that was shortened for `timeout` count less, so the client keeps trying for as long as it
+   * would with full pauses. Default: no limit. 0 means `reconnect: false`.
    */
   maxRetries?: number | undefined
 }

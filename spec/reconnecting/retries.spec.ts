@@ -86,6 +86,22 @@ describe('the connection of a client', () => {
     }
   })
 
+  it.each([0, 10_000, 1_000])(
+    'is tried for at least the pauses of maxRetries with a timeout of %d',
+    async (timeout) => {
+      const { client, agent, clock } = virtualClient({ timeout, reconnect: { maxRetries: 8 } })
+      const stream = observe(client.stream())
+      await settle()
+      agent.refusing = true
+      agent.drop()
+      const pauses = 100 + 200 + 400 + 800 + 1_600 + 3_200 + 6_400 + 10_000
+      await clock.pass(pauses - 1)
+      expect(stream.error).toBeUndefined()
+      await clock.pass(pauses / 3)
+      expect(stream.error).toMatchObject({ code: 'ECONNREFUSED' })
+    },
+  )
+
   it('is given up after maxRetries failed attempts, and has all of them again at the next subscription', async () => {
     const { client, agent, clock, status } = virtualClient({ reconnect: { maxRetries: 3 } })
     const stream = observe(client.stream())
@@ -157,6 +173,6 @@ describe('the connection of a client', () => {
 
 it('the pause before an attempt to connect is random, from 0 to a limit that doubles', () => {
   const drawn = [0, 0.9, 0, 0.5]
-  const backoff = new Backoff({ initialDelay: 100, maxDelay: 10_000 }, () => drawn.shift() ?? 0)
-  expect([0, 1, 2, 3].map(() => backoff.nextPause())).toEqual([0, 180, 0, 400])
+  const backoff = new Backoff({ initialDelay: 100, maxDelay: 10_000 }, Infinity, () => drawn.shift() ?? 0)
+  expect([0, 1, 2, 3].map(() => backoff.nextPause().duration)).toEqual([0, 180, 0, 400])
 })

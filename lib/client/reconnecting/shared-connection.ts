@@ -65,9 +65,7 @@ export class SharedConnection {
       if (channel === this.channel) this.onLoss(reason)
     }
     this.connectOnce$ = connectInTurn(connections, { clock, ref: false, onEnd, beginAnswer })
-    // With a longer pause, waiting commands could time out although the agent is back.
-    const maxDelay = Math.min(backoff.maxDelay, connections[0].timeout / 3 || Infinity)
-    this.backoff = new Backoff({ ...backoff, maxDelay }, random)
+    this.backoff = new Backoff(backoff, connections[0].timeout / 3 || Infinity, random)
     users.unused$.subscribe(() => {
       if (status.current === 'ready') this.disconnect('idle')
     })
@@ -143,7 +141,8 @@ export class SharedConnection {
     const { clock, options, status } = this.parts
     const { addressText, maxRetries, waitOnFirstConnect } = options
     this.lastError = error
-    this.pause = clock.after(this.backoff.nextPause(), () => {
+    const { duration, weight } = this.backoff.nextPause()
+    this.pause = clock.after(duration, () => {
       this.pause = undefined
       if (status.current !== 'idle') this.connect()
     })
@@ -151,9 +150,9 @@ export class SharedConnection {
     // By default, a client does not retry its first connection, so that a wrong address is noticed at once.
     const limit = status.wasEverReady || waitOnFirstConnect ? maxRetries : 0
     if (this.finalError || limit === 0) this.giveUp(error)
-    else if (this.retries === limit) this.giveUp(retriesFailed(addressText, limit, error))
+    else if (this.retries >= limit) this.giveUp(retriesFailed(addressText, limit, error))
     else {
-      this.retries++
+      this.retries += weight
       status.moveTo('reconnecting', error)
     }
   }
