@@ -1,4 +1,4 @@
-import { concatMap, type OperatorFunction, pairwise, pipe, startWith } from 'rxjs'
+import { concatMap, map, type OperatorFunction, pairwise, pipe, startWith } from 'rxjs'
 import type { Member } from './member'
 
 /** How a member differs from the previous map. `previous` is the member before the update. */
@@ -22,6 +22,11 @@ export function memberChanges<M extends Member = Member>(): OperatorFunction<
   MemberChange<M>
 > {
   return pipe(
+    map((members: ReadonlyMap<string, M>) => {
+      if (Array.isArray(members)) throw new TypeError('memberChanges follows membership(), not members()')
+      // A copy, because a source such as `scan` may emit the same Map again after it has changed it.
+      return new Map(members)
+    }),
     startWith<ReadonlyMap<string, M>>(new Map()),
     pairwise(),
     // A subscriber may cause the next map while it handles a change. `concatMap` first emits the rest of this map.

@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { from, Subject, take } from 'rxjs'
+import { from, scan, Subject, take } from 'rxjs'
 import { type Member, type MemberChange, memberChanges, type MemberStatus } from 'serfx'
 import { memberOf } from '../support/agents/member-of'
 import { observe } from '../support/observe/recording'
@@ -56,6 +56,23 @@ describe('memberChanges', () => {
     })
     maps$.next(mapOf(a, b))
     expect(seen).toEqual([changes['a'], changes['b'], changes['A'], changes['u']])
+  })
+
+  it('sees the changes of one Map that its source changes and emits again', () => {
+    const maps$ = from(['a', 'b', 'c']).pipe(
+      scan((members, name) => members.set(name, memberOf(name)), new Map<string, Member>()),
+    )
+    const seen = observe(maps$.pipe(memberChanges())).values
+    expect(seen.map(({ type, member }) => `${type} ${member.name}`)).toEqual([
+      'added a',
+      'added b',
+      'added c',
+    ])
+  })
+
+  it('errors for the list of members()', () => {
+    const { error } = observe(from([[memberOf('a')] as never]).pipe(memberChanges()))
+    expect(error).toEqual(new TypeError('memberChanges follows membership(), not members()'))
   })
 
   it('yields the newest map if all changes are applied in order, whatever happens', () => {
