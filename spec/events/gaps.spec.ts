@@ -88,10 +88,31 @@ describe('gaps$ with watchDrops', () => {
     expect(stream.error).toBeUndefined()
   })
 
+  it('ignores the old lines with which the log begins, also after a reconnect, but not a line of now', async () => {
+    const { agent, client, clock, gaps } = virtualClient({ watchDrops: true })
+    observe(client.stream('user'))
+    const dropsAfter = async (age: number) => {
+      await settle()
+      const time = new Date(Date.now() - age).toLocaleString('sv').replaceAll('-', '/')
+      const monitor = agent.asked('monitor').at(-1)
+      monitor?.connection.reply(monitor.seq, {
+        Log: `${time} [WARN] agent.ipc: Dropping event to ipc.client: x`,
+      })
+      await settle()
+      return gaps.values.filter(({ reason }) => reason === 'dropped').length
+    }
+    expect(await dropsAfter(60_000)).toBe(0)
+    await clock.pass(5_000)
+    agent.drop()
+    await clock.pass(100)
+    expect(await dropsAfter(30_000)).toBe(0)
+    expect(await dropsAfter(-500)).toBe(1)
+  })
+
   it('emits once for a burst of dropped events, and once more at its end', async () => {
     const { agent, client, clock, gaps } = virtualClient({ watchDrops: true })
     observe(client.stream('user'))
-    await settle()
+    await clock.pass(2_000)
     const log = async (text: string) => {
       const monitor = agent.asked('monitor').at(-1)
       monitor?.connection.reply(monitor.seq, { Log: `2026/01/01 00:00:00 [WARN] ${text}` })

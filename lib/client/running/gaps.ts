@@ -1,7 +1,4 @@
-import { catchError, EMPTY, filter, map, merge, type Observable, switchMap, throttle } from 'rxjs'
-import { after$, type Clock } from '../../support/clock'
-import type { Run } from '../../protocol/call'
-import { monitorCall } from '../../protocol/calls/agent'
+import { catchError, EMPTY, filter, map, merge, type Observable, switchMap } from 'rxjs'
 import { ping } from '../reconnecting/liveness'
 import type { SharedConnection } from '../reconnecting/shared-connection'
 
@@ -43,17 +40,3 @@ export function gapsOf(
  */
 const streamsAccepted = ({ channel }: SharedConnection): Observable<unknown> =>
   channel ? ping(channel).pipe(catchError(() => EMPTY)) : EMPTY
-
-/** A dropped event is reported at once. All that are dropped in the next 1,000 ms are reported together, as one gap. */
-const BURST = 1_000
-
-/**
- * Emits when the agent's log says that the agent has dropped events for any of its clients. The log names the client by
- * its port, but a proxy may have changed the port. Source: serf 0.9.4, agent/ipc_event_stream.go.
- */
-export const dropsInLog = (run: Run, clock: Clock): Observable<unknown> =>
-  run(monitorCall('warn')).pipe(
-    catchError(() => EMPTY),
-    filter((line) => line.includes('Dropping event to ipc.client')),
-    throttle(() => after$(BURST, clock), { leading: true, trailing: true }),
-  )
