@@ -1,7 +1,8 @@
-import { asyncScheduler, auditTime, concat, defer, map, of, scheduled, switchMap, tap } from 'rxjs'
+import { asyncScheduler, audit, concat, defer, map, of, scheduled, switchMap, tap } from 'rxjs'
 import type { Payload } from '../payload'
 import type { Steps } from '../protocol/call'
 import { queryCall, type QueryOptions, type QueryResponse } from '../protocol/calls/queries'
+import { after$ } from '../support/clock'
 import { asksNobody, type Audience, audienceOf } from './audience'
 import { type Answer, endConditionsOf, endingWhen } from './until'
 
@@ -23,6 +24,12 @@ export interface QueryProgress {
   /** Whether the query has ended. */
   readonly done: boolean
 }
+
+/**
+ * Answers that arrive within this many ms for each asked node cause one snapshot. A snapshot takes longer in a larger
+ * cluster, so snapshots never take more than a small, constant share of the time.
+ */
+const PAUSE_PER_NODE = 0.025
 
 /** See `Commands.queryProgress`. */
 export function progressOf(
@@ -46,7 +53,7 @@ export function progressOf(
           run(call).pipe(
             endingWhen(conditions, clock, audience.asked),
             tap((answer) => answers.push(answer)),
-            auditTime(0), // Answers that arrive together cause one snapshot.
+            audit(() => after$(audience.asked.length * PAUSE_PER_NODE, clock)),
             map(() => snapshot(audience, answers)),
           ),
           defer(() => of({ ...snapshot(audience, answers), done: true })),

@@ -1,9 +1,10 @@
-import { lastValueFrom, Subject, Subscription, take, toArray } from 'rxjs'
+import { lastValueFrom, map, mergeMap, Subject, Subscription, take, toArray } from 'rxjs'
 import { createClient, type QueryOptions, type QueryProgress } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { ack, type Answer, listed, QueryRunner, response } from '../support/peers/query-runner'
+import { marbles } from '../support/time/marbles'
 import { settle } from '../support/time/settle'
 
 /** Members that answer as the spec says. */
@@ -102,14 +103,17 @@ describe('queryProgress', () => {
     expect(answers$.observed).toBe(false)
   })
 
-  it('emits one value for all answers that arrive together', async () => {
-    const names = Array.from({ length: 5_000 }, (_, index) => `node-${index}`)
-    const { agent, answers$ } = cluster(...names)
-    const seen = observe(agent.queryProgress('q'))
-    await settle()
-    for (const name of names) answers$.next(response(name))
-    await settle()
-    expect(seen.values.map(({ responses }) => responses.size)).toEqual([0, 5_000, 5_000])
+  it.each([
+    [40, 1],
+    [4_000, 100],
+  ])('of %d nodes emits one value for all answers within %d ms', (count, pause) => {
+    const names = Array.from({ length: count }, (_, index) => `node-${index}`)
+    marbles(({ cold, expectObservable }) => {
+      const { agent } = cluster(...names)
+      agent.answers$ = cold('-a').pipe(mergeMap(() => names.slice(1).map((name) => response(name))))
+      const missing$ = agent.queryProgress('q').pipe(map(({ missing }) => missing.length))
+      expectObservable(missing$).toBe(`a ${pause}ms b`, { a: count, b: 1 })
+    })
   })
 
   it('refuses at the call an option that does not exist, by its own name', () => {
