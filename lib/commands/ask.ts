@@ -1,17 +1,21 @@
-import { switchMap, throwIfEmpty } from 'rxjs'
+import { map, switchMap, throwIfEmpty } from 'rxjs'
 import { checkNonEmpty, shown, withDefaults } from '../support/arguments'
 import { type ErrorReason, SerfError } from '../errors'
+import type { Member } from '../members/member'
 import type { Payload } from '../payload'
 import type { Call, Steps } from '../protocol/call'
 import { memberCall } from '../protocol/calls/members'
 import { queryCall, type QueryResponse } from '../protocol/calls/queries'
 import { SKIP } from '../protocol/frame'
+import { beforeQuery } from './audience'
 import type { Answer } from './until'
 
-/** How long `ask` waits. */
+/** How long `ask` waits, and how the response travels. */
 export interface AskOptions {
   /** Milliseconds until the agent stops accepting the response. Default: chosen by the agent, as for `query`. */
   timeout?: number | undefined
+  /** How many other nodes also relay the response, for lossy networks: 0 to 255. Default: 0. */
+  relayFactor?: number | undefined
 }
 
 /** See `Commands.ask`. */
@@ -23,24 +27,26 @@ export function askOf(
 ): Steps<QueryResponse> {
   checkNonEmpty(node, 'the node to ask')
   const what = 'the options of ask'
-  const { timeout } = withDefaults(options, { timeout: undefined }, what)
-  const call = queryCall(name, payload, { filterNodes: [node], requestAck: true, timeout }, what)
-  return (run) =>
+  const { timeout, relayFactor } = withDefaults(options, { timeout: undefined, relayFactor: 0 }, what)
+  const call = queryCall(name, payload, { filterNodes: [node], requestAck: true, timeout, relayFactor }, what)
+  return (run, clock) =>
     run(memberCall(node)).pipe(
-      switchMap((member) => {
-        if (!member)
-          throw failure('NO_MEMBER', `the cluster has no member with exactly the name ${shown(node)}`)
-        if (member.status !== 'alive')
-          throw failure(
-            'NOT_ALIVE',
-            `${shown(node)} was not asked, because the agent lists it as ${member.status}`,
-          )
+      map((member) => checkAlive(node, member)),
+      beforeQuery,
+      switchMap(() => {
+        const sentAt = clock.now()
         let acked = false
         return run(firstResponse(call, () => (acked = true))).pipe(
-          throwIfEmpty(() => noResponse(node, acked)),
+          throwIfEmpty(() => noResponse(node, acked, timeout ?? Math.round(clock.now() - sentAt))),
         )
       }),
     )
+}
+
+function checkAlive(node: string, member: Member | undefined): void {
+  if (!member) throw failure('NO_MEMBER', `the cluster has no member with exactly the name ${shown(node)}`)
+  if (member.status !== 'alive')
+    throw failure('NOT_ALIVE', `${shown(node)} was not asked, because the agent lists it as ${member.status}`)
 }
 
 /**
@@ -61,15 +67,11 @@ const firstResponse = (call: Call<Answer>, onAck: () => void): Call<QueryRespons
 const failure = (code: string, message: string, reason?: ErrorReason): SerfError =>
   new SerfError(`ask: ${message}`, code, { reason })
 
-const noResponse = (node: string, acked: boolean): SerfError =>
-  acked
-    ? failure(
-        'NO_RESPONSE',
-        `${shown(node)} received the query but did not respond in time: is a program running there that answers it?`,
-        'RECEIVED',
-      )
-    : failure(
-        'NO_RESPONSE',
-        `${shown(node)} did not acknowledge the query in time. A packet may have been lost, so ask again`,
-        'NOT_RECEIVED',
-      )
+function noResponse(node: string, acked: boolean, timeout: number): SerfError {
+  const within = `within ${timeout} ms (the option timeout)`
+  const message = acked
+    ? `received the query, but no response came ${within}. Either nothing there answers this query, its handler ` +
+      'failed or was too slow, or the response was lost on the way'
+    : `did not acknowledge the query ${within}. A packet may have been lost, so ask again`
+  return failure('NO_RESPONSE', `${shown(node)} ${message}`, acked ? 'RECEIVED' : 'NOT_RECEIVED')
+}

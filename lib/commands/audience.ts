@@ -1,4 +1,5 @@
-import { forkJoin, map, type Observable, of } from 'rxjs'
+import { forkJoin, map, type Observable, of, tap } from 'rxjs'
+import { markUnsent } from '../errors'
 import type { Member, MemberStatus } from '../members/member'
 import type { Run } from '../protocol/call'
 import { membersCall, membersFilteredCall } from '../protocol/calls/members'
@@ -7,6 +8,9 @@ import { anywherePattern } from '../protocol/patterns'
 
 /** Whether a query asks no node. It must not be sent, because an agent takes an empty list to mean all nodes. */
 export const asksNobody = ({ filterNodes }: QueryOptions): boolean => filterNodes?.length === 0
+
+/** For the steps before a query: if one of them fails, the query has not been sent. */
+export const beforeQuery = <T>(step$: Observable<T>): Observable<T> => step$.pipe(tap({ error: markUnsent }))
 
 /** The alive nodes that a query asks, and the nodes that should answer but are unknown or not alive. Sorted by name. */
 export interface Audience {
@@ -24,7 +28,10 @@ export function audienceOf({
   if (!filterNodes) {
     // Without `filterNodes`, a node that has left is not expected to answer.
     return (run) =>
-      run(selection).pipe(map((selected) => sorted(namesOf(selected, 'alive'), namesOf(selected, 'failed'))))
+      run(selection).pipe(
+        map((selected) => sorted(namesOf(selected, 'alive'), namesOf(selected, 'failed'))),
+        beforeQuery,
+      )
   }
   const names = [...new Set(filterNodes)]
   return (run) =>
@@ -39,6 +46,7 @@ export function audienceOf({
           names.filter((name) => !alive.has(name) && !hasOtherTags.has(name)),
         )
       }),
+      beforeQuery,
     )
 }
 

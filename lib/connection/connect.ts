@@ -1,4 +1,5 @@
-import { map, type Observable, type ObservableInput } from 'rxjs'
+import { map, type Observable, type ObservableInput, tap } from 'rxjs'
+import { markUnsent } from '../errors'
 import { checkOptions, shown } from '../support/arguments'
 import { inSubscriberContext } from '../support/async-context'
 import { Connection } from './connection'
@@ -55,5 +56,5 @@ export function connect<T>(
   const connection$ = inSubscriberContext(openChannel(resolved)).pipe(
     map((channel) => new Connection(channel)),
   )
-  return use ? connection$.pipe(closingAfter(use)) : connection$
+  return use ? connection$.pipe(tap({ error: markUnsent }), closingAfter(use)) : connection$
 }

@@ -27,7 +27,7 @@ describe.each(agentKinds)('ask and self, $kind', ({ startCluster }) => {
       ] as const) {
         observe(node.stream('query:greet').pipe(respond(({ text }) => `hello ${text}`)))
         await valueOf(node.members()) // the agent takes commands in order, so the stream is there
-        const answer = () => client.ask(name, 'greet', 'world', { timeout: 1_000 })
+        const answer = () => client.ask(name, 'greet', 'world', { timeout: 1_000, relayFactor: 1 })
         // An answer that crosses the network can get lost.
         await until(
           `an answer of ${name}`,
@@ -41,13 +41,15 @@ describe.each(agentKinds)('ask and self, $kind', ({ startCluster }) => {
         return failure.reason === 'RECEIVED' && failure
       })
       expect(silent).toBeInstanceOf(SerfError)
+      expect(silent).not.toHaveProperty('notSent')
       expect(silent).toMatchObject({
         code: 'NO_RESPONSE',
         reason: 'RECEIVED',
-        message: expect.stringContaining('"web.1"'),
+        message: expect.stringMatching(/"web.1" .* within 200 ms .* failed .* lost/),
       })
       expect(await failureOf(client.ask('web', 'greet'))).toMatchObject({
         code: 'NO_MEMBER',
+        notSent: true,
         message: 'ask: the cluster has no member with exactly the name "web"',
       })
       await third.stop()
@@ -88,4 +90,13 @@ it('ask refuses bad arguments at the call', () => {
   expect(() => client.ask('a', 'b', '', { until: 'everyone' } as never)).toThrow(
     'the options of ask: there is no "until"; valid: timeout',
   )
+})
+
+it('ask sends its relayFactor', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1' })
+  using client = createClient({ port: agent.port })
+  const requests = observe(agent.requests$)
+  agent.onQuery('load', () => '1')
+  await valueOf(client.ask('web-1', 'load', '', { relayFactor: 2 }))
+  expect(requests.values.at(-1)).toMatchObject({ command: 'query', body: { RelayFactor: 2 } })
 })

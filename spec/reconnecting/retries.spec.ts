@@ -103,7 +103,7 @@ describe('the connection of a client', () => {
   )
 
   it('is given up after maxRetries failed attempts, and has all of them again at the next subscription', async () => {
-    const { client, agent, clock, status } = virtualClient({ reconnect: { maxRetries: 3 } })
+    const { client, agent, clock, status } = virtualClient({ timeout: 0, reconnect: { maxRetries: 3 } })
     const stream = observe(client.stream())
     await settle()
     agent.refusing = true

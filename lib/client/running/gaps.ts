@@ -1,4 +1,4 @@
-import { catchError, EMPTY, filter, map, merge, type Observable, switchMap } from 'rxjs'
+import { catchError, EMPTY, map, merge, type Observable, switchMap } from 'rxjs'
 import { ping } from '../reconnecting/liveness'
 import type { SharedConnection } from '../reconnecting/shared-connection'
 
