@@ -126,7 +126,7 @@ describe('the connection of a client', () => {
     for (let attempt = 1; attempt <= 3; attempt++) {
       expect(status.values.at(-1)).toBe('reconnecting')
       expect(later.error).toBeUndefined()
-      await clock.pass(clock.due()[0] ?? 0)
+      await clock.pass(800 * 2 ** attempt)
     }
     expect(later.error).toMatchObject({ message })
   })

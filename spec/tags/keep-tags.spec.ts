@@ -180,7 +180,7 @@ describe('keepTags', () => {
   it.each(['gives no reply to tags', 'gives no reply to stats', 'refuses for another reason than the size'])(
     'tries again when the agent %s',
     async (fault) => {
-      using _warnings = recordWarnings()
+      using warnings = recordWarnings()
       const { client, agent, clock, node: own } = node({ timeout: 1_000 })
       const set = agent.answers.get('tags')
       if (fault.startsWith('refuses')) agent.answers.set('tags', () => ({ error: 'timeout waiting' }))
@@ -193,6 +193,7 @@ describe('keepTags', () => {
       await clock.pass(10_000)
       expect(seen).toMatchObject({ values: [undefined], ended: false })
       expect(own.tags).toEqual({ a: '1' })
+      expect(warnings.messages).toHaveLength(fault.startsWith('refuses') ? 1 : 0)
     },
   )
 

@@ -26,19 +26,19 @@ export function runOnOwnConnection<T>(
       throw reason
     }),
   )
-  return openChannel(options, { clock, timeout: Math.min(options.timeout, timeLeft() || Infinity) }).pipe(
-    takeUntil(interrupted$),
+  const timeout = Math.min(options.timeout, timeLeft() || Infinity)
+  const channel$ = openChannel(options, { clock, timeout }).pipe(takeUntil(interrupted$))
+  const runOn = (channel: Channel): Observable<T> =>
+    new Observable((subscriber) => {
+      if (call.endless) watchForSilence(channel, heartbeat)
+      subscriber.add(channel.start(call, subscriber, timeLeft()))
+      // The channel then fails the request, and knows whether it has been sent.
+      return closed$.subscribe(() => channel.close())
+    })
+  return channel$.pipe(
     catchError((error: unknown) => {
       throw errorForCommand(call.command, error as SerfError, { sent: false })
     }),
-    closingAfter(
-      (channel) =>
-        new Observable<T>((subscriber) => {
-          if (call.endless) watchForSilence(channel, heartbeat)
-          subscriber.add(channel.start(call, subscriber, timeLeft()))
-          // The channel then fails the request, and knows whether it has been sent.
-          return closed$.subscribe(() => channel.close())
-        }),
-    ),
+    closingAfter(runOn),
   )
 }
