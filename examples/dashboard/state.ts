@@ -51,6 +51,10 @@ export interface Agent {
   address: string
   /** The name of its node, once it has answered. */
   name?: string | undefined
+  /** How many alive members it lists, while it answers. */
+  alive?: number | undefined
+  /** Its health score, while it answers. */
+  healthScore?: number | undefined
   /** Why it does not answer. */
   problem?: Problem | undefined
 }
@@ -99,6 +103,15 @@ export interface ShownMember {
   protocolCur: number
 }
 
+/** As in `10.0.0.7:7946` or `[fd00::7]:7946`. */
+export const gossipAddress = ({ addr, port }: ShownMember): string =>
+  addr.includes(':') ? `[${addr}]:${port}` : `${addr}:${port}`
+
+/** Whether the agent has lost all other members. An agent that has never had any is a cluster of its own. */
+export const isAlone = (members: readonly ShownMember[]): boolean =>
+  members.filter(({ status }) => status === 'alive').length === 1 &&
+  members.some(({ status }) => status === 'failed' || status === 'unknown')
+
 /** `gap`: events may be missing before it. */
 export type EventType =
   | 'member-join'
@@ -138,7 +151,7 @@ export const kindOf = ({ type }: Pick<ShownEvent, 'type'>): (typeof EVENT_KINDS)
 
 export const RATE_SECONDS = 5
 
-/** How many events came within `RATE_SECONDS`. */
+/** How many events came within `RATE_SECONDS`. A member event counts once for each of its members. */
 export interface Rate extends Record<(typeof EVENT_KINDS)[number], number> {
   /** The first second of this interval, counted since 1970. */
   second: number
@@ -159,6 +172,11 @@ export interface SentQuery {
   /** When Serf stops accepting responses. */
   deadline: number
   name: string
+  payload: string
+  /** The nodes that it was limited to. Empty if it was not. */
+  nodes: readonly string[]
+  /** The tags that it was limited to: `role=web` for an exact value, `role~web` for a pattern. */
+  tags: readonly string[]
   asked: readonly string[]
   /** The nodes that should respond, but are not alive. */
   notAlive: readonly string[]
@@ -168,7 +186,7 @@ export interface SentQuery {
   problem?: string | undefined
 }
 
-export const ACTIONS = ['query', 'event', 'join', 'force-leave', 'leave'] as const
+export const ACTIONS = ['query', 'event', 'join', 'force-leave', 'leave', 'dismiss'] as const
 
 export type Action = (typeof ACTIONS)[number]
 
@@ -177,7 +195,10 @@ export interface QueryRequest {
   payload: string
   /** An empty list means all nodes. */
   filterNodes: readonly string[]
-  filterTags: Readonly<Record<string, string>>
+  /** Serf's own patterns, which match anywhere in the value of a tag. */
+  filterTags?: Readonly<Record<string, string>>
+  /** Exact values. */
+  tags?: Readonly<Record<string, string>>
   /** Milliseconds. */
   timeout: number
 }

@@ -1,10 +1,16 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { createClient } from 'serfx'
+import { TestAgent } from 'serfx/testing'
+import type { Dashboard } from '../../examples/dashboard/server/dashboard'
+import type { Action } from '../../examples/dashboard/state'
 import { freePort } from '../support/agents/free-port'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { startCluster } from '../support/agents/cluster'
 import { serf } from '../support/agents/serf-command'
 import { until } from '../support/time/until'
-import { dashboardOf, event, member, withBrowser } from './dashboard'
+import { API, CLUSTER, dashboardOf, DB, event, member, post, WEB_1, WEB_2, withBrowser } from './dashboard'
 
 const { page: built, open } = withBrowser()
 
@@ -13,31 +19,31 @@ const textOf = async (url: string) => (await fetch(url)).text()
 it.concurrent(
   'after a restart of the agent, it remembers who had failed, and does not take old events for new ones',
   async () => {
-    const [first, second, third] = await startCluster({ name: 'one' }, { name: 'two' }, { name: 'three' })
+    const [first, second, third] = await startCluster({ name: API }, { name: WEB_1 }, { name: DB })
     if (!first || !second || !third) throw new Error('no agents')
     await serf(first, 'event', '-coalesce=false', 'before-the-dashboard')
     await using dashboard = await dashboardOf(first, { page: built() })
     await using page = await open(dashboard.url)
-    await member(page, 'three').waitFor()
+    await member(page, DB).waitFor()
     await serf(first, 'event', '-coalesce=false', 'deploy', 'v1')
     await event(page, 'deploy').waitFor()
     await third.stop()
-    await member(page, 'three', 'failed').waitFor()
+    await member(page, DB, 'failed').waitFor()
 
     await using again = await first.restarted()
-    await member(page, 'three', 'unknown')
+    await member(page, DB, 'unknown')
       .getByText(/last seen alive \d\d:\d\d/)
       .waitFor()
     const { events, members } = dashboard.cluster.state
     const gap = events.find(({ type }) => type === 'gap')
-    const three = members.find(({ name }) => name === 'three')
-    expect([gap?.completeUntil, three?.lastListed?.at]).toEqual([expect.any(Number), gap?.completeUntil])
+    const forgotten = members.find(({ name }) => name === DB)
+    expect([gap?.completeUntil, forgotten?.lastListed?.at]).toEqual([expect.any(Number), gap?.completeUntil])
     const metrics = await textOf(`${dashboard.url}metrics`)
-    expect(metrics).toContain('serf_member_unknown{member="three",last_status="failed"} 1')
-    expect(metrics).not.toContain('serf_member_status{member="three"')
+    expect(metrics).toContain(`serf_member_unknown{member="${DB}",last_status="failed"} 1`)
+    expect(metrics).not.toContain(`serf_member_status{member="${DB}"`)
     // The agent knows nothing of the events of before until another one joins it.
     await serf(second, 'join', again.gossip)
-    await member(page, 'two').waitFor()
+    await member(page, WEB_1).waitFor()
     await event(page, /deploy.*delivered again, first at/s).waitFor()
     await event(page, /before-the-dashboard.*delivered again/s).waitFor()
     expect(await textOf(`${dashboard.url}metrics`)).toContain('serf_events_total{type="user"} 1\n')
@@ -48,38 +54,34 @@ it.concurrent(
   },
 )
 
-it.concurrent('when an agent is away, the next one takes over; updates say what has changed', async () => {
-  const [first, second] = await startCluster({ name: 'red', tags: { version: '1.5.0' } }, { name: 'blue' })
+it.concurrent('when an agent is down, the next one takes over; updates say what has changed', async () => {
+  const [first, second] = await startCluster({ name: API, tags: { version: '1.5.0' } }, { name: WEB_1 })
   if (!first || !second) throw new Error('no agents')
   const closed = { host: '127.0.0.1', port: await freePort() }
   await using dashboard = await dashboardOf([closed, first, second], { page: built() })
   await using page = await open(dashboard.url)
   const agents = page.locator('.agents')
   await agents.getByText(`${closed.port} refuses connections`).waitFor()
-  await agents.getByText('blue ready to take over').waitFor()
+  await agents.getByText(`${WEB_1} on standby`).waitFor()
   await serf(first, 'tags', '-set', 'version=1.6.0')
   await event(page, 'version 1.5.0 → 1.6.0').waitFor()
   await first.stop()
-  await agents.getByText('blue in use').waitFor()
-  await agents.getByText('red has stopped').waitFor()
+  await agents.getByText(`${WEB_1} in use`).waitFor()
+  await agents.getByText(`${API} has stopped`).waitFor()
   await event(page, 'events may be missing').waitFor()
-  await member(page, 'red', 'failed').waitFor()
-  await event(page, /member-failed.*red/s).waitFor()
+  await member(page, API, 'failed').waitFor()
+  await event(page, `member-failed ${API}`).waitFor()
   await second.stop()
 })
 
-it.concurrent('a frozen agent is away within seconds, and does nothing later', async () => {
-  await using agent = await SerfAgent.start({ name: 'ice' })
+it.concurrent('a frozen agent counts as down within seconds, and does nothing later', async () => {
+  await using agent = await SerfAgent.start({ name: API })
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ['event', 'query'] })
   await using page = await open(dashboard.url)
-  await member(page, 'ice').waitFor()
+  await member(page, API).waitFor()
   const { cluster, url } = dashboard
   const send = (action: string, body: object) =>
-    fetch(`${url}${action}`, {
-      method: 'POST',
-      headers: { 'Content-Type': 'application/json' },
-      body: JSON.stringify({ payload: '', ...body }),
-    }).then(({ status }) => status)
+    post(url + action, { payload: '', ...body }).then(({ status }) => status)
   // The agent would log an error at the deadline if the connection were gone by then.
   expect(await send('query', { name: '_serf_ping', filterNodes: [], filterTags: {}, timeout: 500 })).toBe(204)
   await until('its deadline', () => Date.now() > (cluster.state.queries[0]?.deadline ?? Infinity))
@@ -89,9 +91,11 @@ it.concurrent('a frozen agent is away within seconds, and does nothing later', a
 
   await agent.freeze()
   const late = send('event', { name: 'too-late', coalesce: false })
-  await until('it is away', () => cluster.state.connection.status === 'reconnecting', 6_000)
+  await until('it is down', () => cluster.state.connection.status === 'reconnecting', 6_000)
   expect(await textOf(`${url}metrics`)).not.toContain('serf_members')
-  expect(await page.locator('.problem').innerText()).toMatch(/^ice at \S+ does not answer\..* Last updated/)
+  expect(await page.locator('.problem').innerText()).toMatch(
+    /^prod-\S+ at \S+ does not answer\..* Last updated/,
+  )
   expect([await late, await send('event', { name: 'too-late', coalesce: false })]).toEqual([502, 503])
   agent.signal('SIGCONT')
   await page.locator('[data-word=Connected]').waitFor()
@@ -104,7 +108,7 @@ it.concurrent.each([
   ['without a key', 'rpc', /asks for a key.*--auth-key-file/],
   ['at the port of its gossip', 'gossip', /closed the connection.*-rpc-addr/],
 ])('names the cause when an agent is asked %s', async (_, asked, cause) => {
-  await using agent = await SerfAgent.start({ name: 'asked', authKey: 'secret' })
+  await using agent = await SerfAgent.start({ name: API, authKey: 'secret' })
   const port = asked === 'rpc' ? agent.port : Number(agent.gossip.split(':')[1])
   await using dashboard = await dashboardOf({ host: agent.host, port })
   const { error = '', remedy = '' } = await until('the cause', () => {
@@ -116,9 +120,9 @@ it.concurrent.each([
 })
 
 it.concurrent('shows since when an agent runs, and how many keys its cluster has', async () => {
-  const key = Buffer.alloc(32, 1).toString('base64')
   const before = Date.now()
-  await using agent = await SerfAgent.start({ name: 'secret', config: { encrypt_key: key } })
+  await using agent = await SerfAgent.start({ name: API, encryptKey: Buffer.alloc(32, 1).toString('base64') })
+  const after = Date.now()
   using client = createClient({ host: agent.host, port: agent.port })
   await new Promise((resolve) => client.installKey(Buffer.alloc(32, 2).toString('base64')).subscribe(resolve))
   await using dashboard = await dashboardOf(agent)
@@ -128,5 +132,68 @@ it.concurrent('shows since when an agent runs, and how many keys its cluster has
   })
   expect(started?.earlier).toBe(false)
   // The log has whole seconds.
-  expect(Math.abs((started?.since ?? 0) - before)).toBeLessThan(5_000)
+  expect(started?.since).toBeGreaterThan(before - 5_000)
+  expect(started?.since).toBeLessThan(after + 5_000)
+})
+
+it.concurrent('an agent that sees the cluster takes over from one that is alone', async () => {
+  const [first, second] = await startCluster({ name: WEB_1 }, { name: DB })
+  if (!first || !second) throw new Error('no agents')
+  await using lonely = await SerfAgent.start({ name: API })
+  await using dashboard = await dashboardOf([lonely, first], { page: built() })
+  await using page = await open(dashboard.url)
+  const healthz = async (): Promise<unknown> => (await fetch(`${dashboard.url}healthz`)).json()
+  await page.getByText(`${WEB_1} in use`).waitFor()
+  await page.getByText(`${API} is cut off from the cluster`).waitFor()
+  await member(page, DB).waitFor()
+  expect(await healthz()).toMatchObject({ alone: false, stats: { name: WEB_1 } })
+
+  // An agent that is alone is better than none.
+  await Promise.all([first.stop(), second.stop()])
+  await page.getByText('This agent sees no other member').waitFor()
+  expect(await healthz()).toMatchObject({ alone: true, stats: { name: API } })
+})
+
+it.concurrent('an unknown member survives a restart of the dashboard, until it is dismissed', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'serfx-history-'))
+  const listen = { host: '127.0.0.1', port: await freePort() }
+  await using agent = await TestAgent.start(CLUSTER)
+  const start = (allow: Action[]) =>
+    dashboardOf(agent, { page: built(), history: join(folder, 'history'), listen, allow })
+  const unknown = async ({ cluster, url }: Dashboard) => {
+    await until(
+      'the members',
+      () => cluster.state.members[0]?.roundTrip !== undefined && cluster.state.health,
+    )
+    return (await textOf(`${url}metrics`)).match(/(?<=^serf_member_unknown\{member=")[^"]+/gm)?.sort()
+  }
+  const first = await start([])
+  await using page = await open(first.url)
+  await member(page, DB).waitFor()
+  agent.fail(DB)
+  await agent.restart()
+  await member(page, DB, 'unknown').click()
+  await page.getByText('start the dashboard with --allow dismiss').waitFor()
+  expect((await post(`${first.url}dismiss`, { nodes: [DB] })).status).toBe(403)
+  for (const name of [WEB_1, WEB_2]) agent.fail(name)
+  await member(page, WEB_2, 'failed').waitFor()
+
+  // The agent and the dashboard restart together, as when their host reboots.
+  await first.close()
+  await agent.restart()
+  const second = await start(['dismiss'])
+  expect(await unknown(second)).toEqual([DB, WEB_1, WEB_2])
+  page.on('dialog', (dialog) => void dialog.accept())
+  await page.getByRole('button', { name: 'Dismiss', exact: true }).click()
+  await page.getByText(`Dismissed ${DB}.`).waitFor()
+  await second.close()
+
+  const third = await start(['dismiss'])
+  expect(await unknown(third)).toEqual([WEB_1, WEB_2])
+  await page.getByRole('button', { name: 'Unknown 2' }).click()
+  await page.getByRole('button', { name: 'Dismiss 2 unknown members' }).click()
+  await page.getByText('0 of 1 shown').waitFor()
+  expect(await textOf(`${third.url}metrics`)).toContain('serf_members_unknown 0\n')
+  await third.close()
+  rmSync(folder, { recursive: true })
 })

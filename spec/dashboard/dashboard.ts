@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core'
+import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core'
 import {
   type Dashboard,
   type DashboardOptions,
@@ -11,6 +11,21 @@ import {
 import { addressOf } from '../../examples/dashboard/server/options'
 
 const EXAMPLE = join(__dirname, '../../examples/dashboard')
+
+export const API = 'prod-eu-west-1-api-0001'
+export const DB = 'prod-eu-west-1-postgres-0001'
+export const WEB_1 = 'prod-eu-west-1-web-0001'
+export const WEB_2 = 'prod-us-east-1-web-0002'
+
+/** The options of a `TestAgent` with a small cluster. */
+export const CLUSTER = {
+  name: API,
+  members: [
+    { name: WEB_1, tags: { role: 'web', zone: 'eu-west-1a' } },
+    { name: WEB_2, tags: { role: 'web', zone: 'us-east-1a' } },
+    { name: DB, tags: { role: 'db' } },
+  ],
+}
 
 interface Agent {
   host: string
@@ -88,3 +103,21 @@ export const member = (page: Page, name: string, status = 'alive') =>
 
 /** The row of an event. */
 export const event = (page: Page, text: string | RegExp) => page.locator('.event', { hasText: text })
+
+/** The names of the members, from top to bottom. */
+export const names = (page: Page) => page.locator('.member .node').allInnerTexts()
+
+/** Opens the form of an action and fills it in. Returns its button. */
+export async function filledForm(
+  page: Page,
+  action: string,
+  fields: Record<string, string> = {},
+): Promise<Locator> {
+  await page.locator('#actions .head').getByRole('button', { name: action }).click()
+  const form = page.getByRole('form', { name: action })
+  for (const [label, text] of Object.entries(fields)) await form.getByLabel(label).fill(text)
+  return form.getByRole('button')
+}
+
+export const post = (url: string, body: unknown, type = 'application/json') =>
+  fetch(url, { method: 'POST', headers: { 'Content-Type': type }, body: JSON.stringify(body) })

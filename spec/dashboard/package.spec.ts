@@ -42,7 +42,7 @@ it('the package needs no other one, shows an agent or a demo cluster, and ends w
   try {
     const demoUrl = await demo.printed(/http:\S+/)
     await until('the demo cluster', async () =>
-      (await (await fetch(`${demoUrl}metrics`)).text()).includes('serf_members{status="alive"} 16'),
+      (await (await fetch(`${demoUrl}metrics`)).text()).includes('serf_members{status="alive"} 60'),
     )
     const refused = start('--listen', new URL(demoUrl).host)
     await refused.printed(/already in use/)

@@ -5,23 +5,28 @@ import type { Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
 import { ACTIONS } from '../../examples/dashboard/state'
 import { until } from '../support/time/until'
-import { dashboardOf, event, member, withBrowser } from './dashboard'
+import {
+  API,
+  CLUSTER,
+  dashboardOf,
+  DB,
+  event,
+  filledForm,
+  member,
+  names,
+  WEB_1,
+  WEB_2,
+  withBrowser,
+} from './dashboard'
 
 const { browser, page: built, open } = withBrowser()
 
-const MEMBERS = [
-  { name: 'web-1', tags: { role: 'web', zone: 'eu' } },
-  { name: 'web-2', tags: { role: 'web', zone: 'us' } },
-  { name: 'db-1', tags: { role: 'db' } },
-]
-
-const names = (page: Page) => page.locator('.member .name').allInnerTexts()
 const line = (page: Page, text: string) => page.locator('.line', { hasText: text })
 
 it.concurrent('shows what other nodes send as text', async () => {
   const image = '<img src=x onerror="document.title=1">'
   await using agent = await TestAgent.start({
-    name: 'calm',
+    name: API,
     members: [
       { name: image, tags: { '<b>role': '<script>1</script>' } },
       { name: 'right\u202eeman-to-left' },
@@ -29,8 +34,8 @@ it.concurrent('shows what other nodes send as text', async () => {
   })
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url)
-  await member(page, 'calm').waitFor()
-  expect((await names(page)).sort()).toEqual([image, 'calm', 'right⟨202e⟩eman-to-left'])
+  await member(page, API).waitFor()
+  expect((await names(page)).sort()).toEqual([image, API, 'right⟨202e⟩eman-to-left'])
   agent.userEvent('<i>u</i>', '<svg onload=document.title=3>\u2066', { coalesce: false })
   agent.userEvent('bytes', Uint8Array.of(0, 0xff), { coalesce: false })
   agent.log('<u>line</u>', 'warn')
@@ -38,43 +43,43 @@ it.concurrent('shows what other nodes send as text', async () => {
   await event(page, '0x00ff').waitFor()
   await line(page, '<u>line</u>').waitFor()
   expect(await page.locator('main :is(img, script, u)').count()).toBe(0)
-  expect(await page.title()).toBe('calm')
+  expect(await page.title()).toBe(API)
 })
 
 it.concurrent('filters, sorts and opens members, also by keyboard and in a link', async () => {
-  await using agent = await TestAgent.start({ name: 'calm', members: MEMBERS })
+  await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url)
-  await member(page, 'db-1').waitFor()
-  agent.fail('web-2')
-  await member(page, 'web-2', 'failed').waitFor()
-  expect(await names(page)).toEqual(['web-2', 'calm', 'db-1', 'web-1'])
-  expect(await page.title()).toBe('1 failed · calm')
+  await member(page, DB).waitFor()
+  agent.fail(WEB_2)
+  await member(page, WEB_2, 'failed').waitFor()
+  expect(await names(page)).toEqual([WEB_2, API, DB, WEB_1])
+  expect(await page.title()).toBe(`1 failed · ${API}`)
 
   await page.keyboard.press('/')
   await page.keyboard.type('role=web us')
   await page.getByText('1 of 4 shown: role=web us').waitFor()
-  expect(await names(page)).toEqual(['web-2'])
+  expect(await names(page)).toEqual([WEB_2])
   await page.getByRole('button', { name: 'Clear filters' }).click()
   const byName = page.getByRole('button', { name: 'Name' })
   await byName.click()
   await byName.click()
-  expect(await names(page)).toEqual(['web-2', 'web-1', 'db-1', 'calm'])
+  expect(await names(page)).toEqual([WEB_2, WEB_1, DB, API])
   await page.locator('#members .list').focus()
   for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown', 'Enter']) await page.keyboard.press(key)
-  await page.locator('.member[open]', { hasText: 'db-1' }).getByText('protocol').waitFor()
+  await page.locator('.member[open]', { hasText: DB }).getByText('protocol').waitFor()
   await page.reload()
-  await page.locator('.member[open]', { hasText: 'db-1' }).getByText('protocol').waitFor()
-  expect(await names(page)).toEqual(['web-2', 'web-1', 'db-1', 'calm'])
+  await page.locator('.member[open]', { hasText: DB }).getByText('protocol').waitFor()
+  expect(await names(page)).toEqual([WEB_2, WEB_1, DB, API])
 
   // A filter for a tag that no member has any more can still be cleared.
-  agent.join({ name: 'web-2', tags: { role: 'web' } })
+  agent.join({ name: WEB_2, tags: { role: 'web' } })
   await page.getByRole('button', { name: 'web 2' }).click()
   await page.getByText('2 of 4 shown: role=web').waitFor()
-  for (const name of ['web-1', 'web-2']) agent.update(name, { role: 'db' })
+  for (const name of [WEB_1, WEB_2]) agent.update(name, { role: 'db' })
   await page.getByText('0 of 4 shown: role=web').waitFor()
   await page.getByRole('button', { name: 'Clear filters' }).click()
-  await member(page, 'db-1').waitFor()
+  await member(page, DB).waitFor()
 
   const colour = () => page.evaluate<string>('getComputedStyle(document.body).color')
   const light = await colour()
@@ -84,10 +89,10 @@ it.concurrent('filters, sorts and opens members, also by keyboard and in a link'
 
 it.concurrent('a few presses of Tab lead from one part of the page to the next', async () => {
   const members = Array.from({ length: 30 }, (_, index) => ({ tags: { role: `r${index % 9}` } }))
-  await using agent = await TestAgent.start({ name: 'calm', members })
+  await using agent = await TestAgent.start({ name: API, members })
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ACTIONS })
   await using page = await open(dashboard.url)
-  await member(page, 'calm').waitFor()
+  await member(page, API).waitFor()
   for (let count = 0; count < 30; count++) agent.userEvent('deploy', String(count), { coalesce: false })
   await event(page, 'deploy').nth(29).waitFor()
   await page.locator('#pause').focus()
@@ -101,11 +106,11 @@ it.concurrent('a few presses of Tab lead from one part of the page to the next',
 })
 
 it.concurrent('shows events and the log, once each, over restarts of the agent', async () => {
-  await using agent = await TestAgent.start({ name: 'calm', members: MEMBERS })
+  await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url)
   const gaps = event(page, 'may be missing')
-  await member(page, 'db-1').waitFor()
+  await member(page, DB).waitFor()
   agent.userEvent('deploy', 'v1', { coalesce: false })
   agent.log('agent: of old', 'warn')
   await event(page, 'deploy').waitFor()
@@ -136,75 +141,8 @@ it.concurrent('shows events and the log, once each, over restarts of the agent',
   await event(page, 'unseen').waitFor()
 })
 
-it.concurrent('does what is allowed, after a second question where it matters', async () => {
-  const agent = await TestAgent.start({ name: 'calm', members: MEMBERS })
-  agent.onQuery('uptime', ({ node }) => (node === 'db-1' ? undefined : `${node} is up`))
-  agent.onJoin('10.9.9.9:7946', [{ name: 'newcomer' }])
-  await using dashboard = await dashboardOf(agent, { page: built(), allow: ACTIONS })
-  await using page = await open(dashboard.url)
-  const questions: string[] = []
-  page.on('dialog', (dialog) => {
-    questions.push(dialog.message())
-    void dialog.accept()
-  })
-  const form = page.locator('#actions form')
-  const actions = page.locator('#actions .head')
-  await member(page, 'db-1').waitFor()
-  await actions.getByRole('button', { name: 'Send event' }).click()
-  await form.getByLabel('Event').fill('deploy')
-  await form.getByRole('button', { name: 'Send event' }).click()
-  await event(page, 'deploy').waitFor()
-
-  await actions.getByRole('button', { name: 'Query' }).click()
-  await form.getByLabel('Query', { exact: true }).fill('uptime')
-  await form.getByLabel('Seconds').fill('600')
-  const send = form.getByRole('button', { name: 'Query' })
-  await send.click()
-  const query = page.locator('details.query[open]', { hasText: 'uptime' })
-  await query.getByText(/1 pending, [\d.]+ s left/).waitFor()
-  await query.getByText('Pending db-1').waitFor()
-  await form.getByLabel('Seconds').fill('1')
-  await send.click()
-  await query.getByText('Received, no response db-1').waitFor()
-  await query.getByText('3 of 4 responded').waitFor()
-  await query.getByText('web-1 is up').waitFor()
-  await form.getByLabel('Payload').fill('x'.repeat(1_100))
-  await send.click()
-  // Below the form, or at the query if the agent was slow to refuse it.
-  await page.getByText('exceeds limit').first().waitFor()
-  await form.getByLabel('Payload').fill('')
-  await form.getByLabel('Tags').fill('role=web, canary')
-  await send.click()
-  await page.getByText('Write each tag as in role=web, not “canary”').waitFor()
-  await form.getByLabel('Tags').fill('')
-  await form.getByLabel('Nodes').fill('nobody')
-  await send.click()
-  await page.getByText('Not alive nobody').waitFor()
-
-  agent.fail('db-1')
-  await member(page, 'db-1', 'failed').click()
-  await page.getByRole('button', { name: 'Force leave' }).click()
-  await member(page, 'db-1', 'left').waitFor()
-  await page.getByRole('button', { name: 'Prune' }).click()
-  await page.locator('.member', { hasText: 'db-1' }).waitFor({ state: 'detached' })
-  await actions.getByRole('button', { name: 'Join' }).click()
-  await form.getByLabel('Gossip addresses').fill('10.9.9.9:7946')
-  await form.getByRole('button', { name: 'Join' }).click()
-  await member(page, 'newcomer').waitFor()
-  await actions.getByRole('button', { name: 'Leave' }).click()
-  await form.getByRole('button', { name: 'Leave' }).click()
-  await page.getByText('Disconnected, retrying').waitFor()
-  expect(questions).toEqual([
-    expect.stringContaining('Force db-1 to leave?'),
-    "Prune db-1? This removes it from every agent's member list.",
-    expect.stringContaining('Join'),
-    expect.stringContaining('leave the cluster?'),
-  ])
-  await agent.stop()
-})
-
 it.concurrent('takes no action from the page of another site', async () => {
-  await using agent = await TestAgent.start({ name: 'calm' })
+  await using agent = await TestAgent.start({ name: API })
   await using dashboard = await dashboardOf(agent, { allow: ['event'] })
   const site = createServer((_, response) => response.end('<title>another site</title>'))
   await new Promise<void>((resolve) => site.listen(0, '127.0.0.1', resolve))
@@ -236,14 +174,14 @@ it.concurrent('takes no action from the page of another site', async () => {
   await new Promise((resolve) => site.close(resolve))
 })
 
-it.concurrent('while the agent or the server is away, no figure claims to be current', async () => {
-  await using agent = await TestAgent.start({ name: 'calm', members: MEMBERS })
+it.concurrent('while the agent or the server is down, no figure claims to be current', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
   const dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url)
   const connected = page.locator('[data-word=Connected]')
-  await member(page, 'db-1').waitFor()
-  agent.fail('web-1')
-  await member(page, 'web-1', 'failed').waitFor()
+  await member(page, DB).waitFor()
+  agent.fail(WEB_1)
+  await member(page, WEB_1, 'failed').waitFor()
   await agent.stop()
   await page.getByText(/has stopped.*Last updated \d\d:\d\d:\d\d/s).waitFor()
   const figures = await page.locator('.summary small:first-child').allInnerTexts()
@@ -254,11 +192,11 @@ it.concurrent('while the agent or the server is away, no figure claims to be cur
       .getByRole('heading', { name: part })
       .getByText(/as of \d\d:\d\d/)
       .waitFor()
-  expect(await page.title()).toBe('Disconnected, retrying · calm')
+  expect(await page.title()).toBe(`Disconnected, retrying · ${API}`)
   await agent.restart()
   await connected.waitFor()
 
-  // As a proxy answers while the server is away.
+  // As a proxy answers while the server is down.
   await page.route('**/state?*', (route) => route.fulfill({ status: 502, json: {} }))
   await page.getByText('The server of the dashboard refuses this page (502)').waitFor()
   await page.unroute('**/state?*')
@@ -269,8 +207,8 @@ it.concurrent('while the agent or the server is away, no figure claims to be cur
   await using again = await dashboardOf(agent, { page: built(), listen: { host: '127.0.0.1', port } })
   await connected.waitFor()
   expect(again.url).toBe(dashboard.url)
-  agent.fail('db-1')
-  await member(page, 'db-1', 'failed').waitFor()
+  agent.fail(DB)
+  await member(page, DB, 'failed').waitFor()
 })
 
 const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8')
@@ -279,13 +217,16 @@ const FAULTS = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) =
   .flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`
 
 it.concurrent('has no serious fault of access, wide and narrow, dark and light', async () => {
-  await using agent = await TestAgent.start({ name: 'calm', members: MEMBERS })
+  await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ACTIONS })
   await using page = await open(dashboard.url, { bypassCSP: true })
-  agent.fail('db-1')
+  agent.fail(DB)
   agent.userEvent('deploy', 'v2', { coalesce: false })
-  await member(page, 'db-1', 'failed').waitFor()
+  await member(page, DB, 'failed').waitFor()
   await event(page, 'deploy').waitFor()
+  agent.onQuery('version', ({ node }) => (node === WEB_1 ? undefined : '1.4.0'))
+  await (await filledForm(page, 'Query', { Query: 'version' })).click()
+  await page.getByText('2 × 1.4.0').waitFor()
   await page.evaluate(AXE)
   for (const [width, colorScheme] of [
     [1280, 'dark'],

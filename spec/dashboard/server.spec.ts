@@ -1,16 +1,13 @@
-import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { TestAgent } from 'serfx/testing'
-import { historyFileOf } from '../../examples/dashboard/server/history'
+import { nextAgent } from '../../examples/dashboard/failover'
 import { readOptions } from '../../examples/dashboard/server/options'
 import { ACTIONS } from '../../examples/dashboard/state'
 import { until } from '../support/time/until'
-import { dashboardOf } from './dashboard'
-
-const post = (url: string, body: unknown, type = 'application/json') =>
-  fetch(url, { method: 'POST', headers: { 'Content-Type': type }, body: JSON.stringify(body) })
+import { API, CLUSTER, dashboardOf, DB, post, WEB_1 } from './dashboard'
 
 const EVENT = { name: 'deploy', payload: 'v1', coalesce: false }
 
@@ -52,6 +49,7 @@ it('refuses values that cannot be sent, and keeps nothing of them', async () => 
     ['query', { ...query, timeout: 'soon' }],
     ['event', { ...EVENT, name: 7 }],
     ['join', {}],
+    ['dismiss', { nodes: DB }],
     ['force-leave', { node: 7, prune: false }],
   ] as const)
     expect({ action, body, status: (await post(url + action, body)).status }).toMatchObject({ status: 400 })
@@ -68,11 +66,38 @@ it('shows the reason at the query if the agent is slow to refuse it', async () =
   agent.faults.next('query').delay(300)
   const query = { name: 'q', payload: 'x'.repeat(1_100), filterNodes: [], filterTags: {}, timeout: 1_000 }
   expect((await post(`${url}query`, query)).status).toBe(204)
-  await until('the reason', () => cluster.state.queries[0]?.problem?.includes('exceeds limit'))
+  await until('the reason', () => cluster.state.queries[0]?.problem?.includes('too large'))
+})
+
+it('takes the requests of earlier versions: patterns for tags, and a leave without a name', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { allow: ACTIONS })
+  const { cluster, url } = dashboard
+  await until('the agent', () => cluster.state.connection.status === 'ready')
+  const query = { name: 'uptime', payload: '', filterNodes: [], filterTags: { zone: 'e.-w' }, timeout: 100 }
+  expect((await post(`${url}query`, query)).status).toBe(204)
+  expect(cluster.state.queries).toMatchObject([{ asked: [WEB_1], tags: ['zone~e.-w'] }])
+  agent.fail(DB)
+  expect((await post(`${url}force-leave`, { node: DB, prune: true })).status).toBe(204)
+  expect(agent.members.map(({ name }) => name)).not.toContain(DB)
+  expect((await post(`${url}leave`, undefined)).status).toBe(204)
+  await until('it has left', () => !agent.running)
+})
+
+it.each([
+  ['the next one', [2000, 0], [1990, 1], [2000, 0], 1],
+  ['none that is down', [], [], [2000, 0], 2],
+  ['none that is alone', [], [1, 0], [2, 0], 2],
+  ['none whose probes get no reply', [], [2000, 7], [1999, 0], 2],
+  ['one with a bad score rather than one that is alone', [], [1, 0], [2000, 7], 2],
+  ['each in turn if all are down', [], [], [], 1],
+])('after the first of three agents, failover chooses %s', (_, first, second, third, chosen) => {
+  const agents = [first, second, third].map(([alive, healthScore]) => ({ address: '', alive, healthScore }))
+  expect(nextAgent(agents, 0)).toBe(chosen)
 })
 
 it('/healthz has the fields of earlier versions', async () => {
-  const agents = [await TestAgent.start({ name: 'one' }), await TestAgent.start({ name: 'two' })]
+  const agents = [await TestAgent.start({ name: API }), await TestAgent.start({ name: WEB_1 })]
   const [one, two] = agents
   if (!one || !two) throw new Error('no agents')
   await using dashboard = await dashboardOf(agents)
@@ -81,9 +106,10 @@ it('/healthz has the fields of earlier versions', async () => {
     return { code: response.status, ...((await response.json()) as object) }
   }
   const addresses = agents.map(({ port }) => `127.0.0.1:${port}`)
-  await until('one', async () => (await healthz())['code'] === 200)
+  await until('one', async () => (await healthz())['code'] === 200 && dashboard.cluster.state.members[0])
   await one.stop()
   await until('two', async () => (await healthz())['address'] === addresses[1])
+  await until('its members', () => dashboard.cluster.state.members.length === 2)
   await until('the start of the agent', () => dashboard.cluster.state.health?.started)
   const time = expect.any(Number)
   expect(await healthz()).toEqual({
@@ -93,10 +119,11 @@ it('/healthz has the fields of earlier versions', async () => {
     status: 'ready',
     since: time,
     heard: time,
+    alone: true,
     gaps: [{ reason: 'replaced', at: time }],
     gapCount: 1,
     stats: {
-      name: 'two',
+      name: WEB_1,
       started: { since: time, earlier: expect.any(Boolean) },
       encrypted: false,
       healthScore: 0,
@@ -141,37 +168,8 @@ it('/metrics can be read by Prometheus, whatever members are called', async () =
   )
 })
 
-it('keeps the events for the next start, and reads what 0.2.0 has written, without the lines that are broken', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'serfx-history-'))
-  const history = join(folder, 'state', 'agent.jsonl')
-  await using agent = await TestAgent.start()
-  const first = await dashboardOf(agent, { history })
-  await agent.streaming('user')
-  agent.userEvent('deploy', 'v1', { coalesce: false })
-  await until('the event', () => first.cluster.state.events.length > 0)
-  await first.close()
-  expect(statSync(history).mode & 0o777).toBe(0o600)
-
-  const second = await dashboardOf(agent, { history })
-  await until('the gap', () => second.cluster.state.events.length === 2)
-  expect(second.cluster.state.events).toMatchObject([
-    { type: 'gap' },
-    { names: ['deploy'], payload: { text: 'v1' } },
-  ])
-  await second.close()
-
-  const old = { id: 1, at: 1, type: 'user', names: ['of-old'], ltime: 1, payload: { text: '' } }
-  const lines = [{ agent: 'calm', heard: 2 }, old, {}, null, { ...old, names: 'x' }].map((line) =>
-    JSON.stringify(line),
-  )
-  writeFileSync(history, [...lines, '{"id":', JSON.stringify({ ...old, id: 0 }), ''].join('\n'))
-  await using third = await dashboardOf(agent, { history })
-  expect(third.cluster.state.events.slice(-2)).toEqual([old, { ...old, id: 0 }])
-  rmSync(folder, { recursive: true })
-})
-
 it('gives a page only what is new to it, and everything after a restart of the server', async () => {
-  await using agent = await TestAgent.start({ members: [{ name: 'db-1' }] })
+  await using agent = await TestAgent.start({ members: [{ name: DB }] })
   await using dashboard = await dashboardOf(agent)
   const { cluster } = dashboard
   await until('the members', () => cluster.state.members[1]?.roundTrip !== undefined)
@@ -188,15 +186,6 @@ it('gives a page only what is new to it, and everything after a restart of the s
     cluster.addEvents([{ at: 1, type: 'query', names: [`flood-${count}`] }])
   expect(cluster.state.events).toHaveLength(2_001)
   expect(cluster.state.events.at(-1)).toMatchObject({ names: ['deploy'] })
-})
-
-it('two dashboards of one agent have files of their own, and none where the port changes with each start', () => {
-  const files = [7380, 7381, 0].map((port) => historyFileOf('a:7373', { host: '127.0.0.1', port }))
-  expect(files).toEqual([
-    expect.stringMatching(/a%3A7373\.jsonl$/),
-    expect.stringMatching(/a%3A7373%20127\.0\.0\.1%3A7381\.jsonl$/),
-    undefined,
-  ])
 })
 
 describe('the command line', () => {
@@ -233,7 +222,7 @@ describe('the command line', () => {
     [['--agent', 'no/where'], /--agent must be host:port/],
     [['--listen', 'h:70000'], /--listen must be HOST:PORT/],
     [['--host', 'dash.example.org:80'], /--host must be a name without a port/],
-    [['--allow', 'reboot'], /--allow takes query, event, join, force-leave, leave, not "reboot"/],
+    [['--allow', 'reboot'], /--allow takes query, event, join, force-leave, leave, dismiss, not "reboot"/],
     [['--auth-key-file', '/nowhere'], /--auth-key-file needs --agent/],
     [['--agent', 'h:1', '--auth-key-file', '/nowhere'], /ENOENT.*nowhere/],
     [['--agent', 'h:1', '--auth-key-file', '/dev/null'], /must hold the rpc_auth/],

@@ -1,18 +1,16 @@
-import type { State } from '../state'
-import { visible } from './text'
+import type { ShownMember, State } from '../state'
+import { countOf, visible } from './text'
 
 /** If more members than this have changed, the text has their number instead of their names. */
 const NAMED = 3
 
 /** What is worth a notification: members that fail or come back, and the loss or return of the connection. */
 export function changesBetween(before: State, now: State): string[] {
-  const failedIn = ({ members }: State) =>
-    members.filter(({ status }) => status === 'failed').map(({ name }) => name)
-  const [were, are] = [failedIn(before), failedIn(now)]
-  const failed = are.filter((name) => !were.includes(name))
-  const back = were.filter((name) =>
-    now.members.some((member) => member.name === name && member.status === 'alive'),
+  const wereFailed = new Set(
+    before.members.filter(({ status }) => status === 'failed').map(({ name }) => name),
   )
+  const failed = now.members.filter(({ name, status }) => status === 'failed' && !wereFailed.has(name))
+  const back = now.members.filter(({ name, status }) => status === 'alive' && wereFailed.has(name))
   const ready = now.connection.status === 'ready'
   return [
     ...(before.members.length > 0 && failed.length > 0 ? [`${namesOf(failed)} failed`] : []),
@@ -22,5 +20,7 @@ export function changesBetween(before: State, now: State): string[] {
   ]
 }
 
-const namesOf = (names: readonly string[]): string =>
-  names.length > NAMED ? `${names.length} members` : visible(names.join(', '))
+const namesOf = (members: readonly ShownMember[]): string =>
+  members.length > NAMED
+    ? countOf(members.length, 'member')
+    : visible(members.map(({ name }) => name).join(', '))

@@ -1,6 +1,6 @@
 import { html, nothing, svg, type TemplateResult } from 'lit-html'
 import { type Rate, RATE_SECONDS } from '../state'
-import { minuteOf } from './text'
+import { minuteOf, numberOf } from './text'
 import type { View } from './view'
 
 /** How many seconds the chart shows. */
@@ -19,26 +19,26 @@ export function chart({ rates, events, now, asOf }: View): TemplateResult {
     .map((index) => 60 * Math.floor(start / 60 + index))
     .filter((at) => at > start + 20 && at < start + SHOWN - 10)
   return html`<figure aria-label="Events of the last 5 minutes">
-    <div class="scale"><span>${top}</span><span>${top / 2}</span><span>0</span></div>
+    <div class="scale"><span>${numberOf(top)}</span><span>0</span></div>
     <svg viewBox="0 0 ${SHOWN} ${top}" preserveAspectRatio="none" aria-hidden="true">
       ${events.map(({ completeUntil, at }) =>
         completeUntil === undefined
           ? nothing
           : svg`<rect class="away" x=${completeUntil / 1_000 - start} width=${(at - completeUntil) / 1_000} height=${top} />`,
       )}
-      <path class="grid" d="M0 0H${SHOWN}M0 ${top / 2}H${SHOWN}M0 ${top}H${SHOWN}" />
+      <path class="grid" d="M0 0H${SHOWN}M0 ${top}H${SHOWN}" />
       <path data-kind="query" d=${bars(({ member, user, query }) => member + user + query)} />
       <path data-kind="user" d=${bars(({ member, user }) => member + user)} />
       <path data-kind="member" d=${bars(({ member }) => member)} />
     </svg>
-    <figcaption>events in ${RATE_SECONDS} s</figcaption>
+    <figcaption>per ${RATE_SECONDS} s</figcaption>
     <svg class="times" aria-hidden="true">
       ${minutes.map((at) => svg`<text x="${(100 * (at - start)) / SHOWN}%" y="11">${minuteOf(1_000 * at)}</text>`)}
     </svg>
   </figure>`
 }
 
-/** Rounds up to 4, 10, 20, 40, 100, …, of which the half is a whole number, too. */
+/** Rounds up to 4, 10, 20, 40, 100, … */
 function roundedUp(most: number): number {
   for (let power = 1; ; power *= 10)
     for (const digit of [4, 10, 20]) if (digit * power >= most) return digit * power

@@ -1,19 +1,21 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
 import { EVENT_KINDS, kindOf, type ShownEvent } from '../state'
 import { chart } from './chart'
-import { activeFilters, choice, filterField, filterOf, toggle } from './choices'
+import { activeFilters, choice, filterField, hasWords, toggle, wordsOf } from './choices'
+import { isOpen, nameList, NAMES_SHOWN, trackOpen } from './fold'
 import { list } from './list'
-import { payloadText, timeOf, visible } from './text'
+import { heading } from './panel'
+import { countOf, payloadText, timeOf, visible } from './text'
 import { toolbar } from './toolbar'
-import { heading, type View } from './view'
+import type { View } from './view'
 
 /** The events, newest first. Filters never hide a gap. */
 export function events(view: View): TemplateResult {
   const { events } = view
-  const contains = filterOf('events')
+  const words = wordsOf('events')
   const kind = choice('type')
   const isShown = (event: ShownEvent) =>
-    (kind === '' || kindOf(event) === kind) && contains(`${event.type} ${textOf(event)}`)
+    (kind === '' || kindOf(event) === kind) && (words.length === 0 || hasWords(textOf(event), words))
   const shown = events.filter((event) => event.type === 'gap' || isShown(event))
   return html`<section id="events" aria-label="Events">
     ${heading(
@@ -27,38 +29,47 @@ export function events(view: View): TemplateResult {
       filterField('events', 'Filter the events'),
     )}
     ${activeFilters(['type', 'events'], shown.length, events.length)} ${chart(view)}
-    ${list('events', shown, ({ id }) => id, row, 'No events yet.')}
+    ${list('events', shown, ({ id }) => id, row, events.length > 0 ? 'No event matches the filters.' : 'No events yet.')}
   </section>`
 }
 
-const textOf = ({ names, change = '', payload }: ShownEvent): string =>
-  `${names.join(', ')} ${change} ${payloadText(payload)}`
+const textOf = ({ type, names, change = '', payload }: ShownEvent): string =>
+  `${type} ${names.join(', ')} ${change} ${payloadText(payload)}`
 
 function row(event: ShownEvent): TemplateResult {
-  const { at, type, names, change = '', ltime, payload, redelivered, firstAt, completeUntil } = event
-  const missing = `events may be missing${completeUntil === undefined ? '' : ` since ${timeOf(completeUntil)}`}`
+  const { id, at, type, names, ltime, redelivered, firstAt } = event
   const again = `delivered again${firstAt === undefined ? '' : `, first at ${timeOf(firstAt)}`}`
-  return html`<details class="event" data-kind=${kindOf(event)} data-type=${type}>
+  const key = `event ${id}`
+  return html`<details class="event" data-kind=${kindOf(event)} data-type=${type} @toggle=${trackOpen(key)}>
     <summary tabindex="-1">
       <time>${timeOf(at)}</time>
       <span class="type">${type}</span>
       <span class="text">
-        ${
-          type === 'gap'
-            ? html`${missing} <small class="extra">${GAPS[names[0] ?? '']}</small>`
-            : html`<bdi class="name">${visible(names.join(', '))}</bdi> ${visible(change)}
-                <bdi class="payload">${visible(payloadText(payload))}</bdi>`
-        }
-        ${redelivered ? html`<small>${again}</small>` : nothing}
+        ${description(event)} ${redelivered ? html`<small>${again}</small>` : nothing}
         ${ltime === undefined ? nothing : html`<small class="extra">ltime ${ltime}</small>`}
       </span>
     </summary>
+    ${names.length > NAMES_SHOWN && isOpen(key) ? html`<p class="more">${nameList(names)}</p>` : nothing}
   </details>`
+}
+
+function description({ type, names, change = '', payload, completeUntil }: ShownEvent): TemplateResult {
+  const [name = ''] = names
+  if (type === 'gap') {
+    const since = completeUntil === undefined ? '' : ` since ${timeOf(completeUntil)}`
+    return html`events may be missing${since} <small class="extra">${GAPS[name]}</small>`
+  }
+  if (type === 'user' || type === 'query')
+    return html`<bdi class="name">${visible(name)}</bdi>
+      <bdi class="payload">${visible(payloadText(payload))}</bdi>`
+  return html`${names.length > 1 ? html`<b class="name">${countOf(names.length, 'member')}</b>` : nothing}
+  ${names.length > NAMES_SHOWN ? nothing : nameList(names)}
+  ${change && html`<bdi class="change">${visible(change)}</bdi>`}`
 }
 
 /** Why events may be missing, by the reason of the gap. */
 const GAPS: Readonly<Record<string, string>> = {
-  reconnected: 'The agent was away.',
+  reconnected: 'The agent was down.',
   replaced: 'Another agent took over.',
   restarted: 'The dashboard was restarted.',
   dropped: 'The agent dropped events, because one of its clients was too slow.',

@@ -1,3 +1,5 @@
+import { choice, choose } from './choices'
+
 /** What each key moves the focus to. A button is also pressed. */
 const KEYS: Readonly<Record<string, string>> = {
   '/': '#members-filter',
@@ -13,9 +15,12 @@ export function listenToKeys(): void {
   addEventListener('keydown', (event) => {
     const { target, key, ctrlKey, metaKey, altKey } = event
     if (ctrlKey || metaKey || altKey || (target as Element).matches('input, select')) return
+    if (key === 'Escape') choose('panel')
     const element = document.querySelector<HTMLElement>(KEYS[key] ?? 'none')
     if (!element) return
     event.preventDefault()
+    const panel = element.closest('section')
+    if (panel && choice('panel') !== '') choose('panel', panel.id)
     element.focus()
     if (element.matches('button')) element.click()
   })

@@ -1,9 +1,10 @@
 import { html, type TemplateResult } from 'lit-html'
 import { LOG_LEVELS, type LogLine } from '../state'
-import { activeFilters, choice, filterField, filterOf, select } from './choices'
+import { activeFilters, choice, filterField, hasWords, select, wordsOf } from './choices'
 import { list } from './list'
+import { heading } from './panel'
 import { visible } from './text'
-import { heading, type View } from './view'
+import type { View } from './view'
 
 /** As in `2026/11/24 03:09:49 [WARN] agent.ipc: …`. */
 const LINE = /^(?:\S+ (\d\d:\d\d:\d\d) )?\[(\w+)\] (.*)$/s
@@ -11,10 +12,10 @@ const LINE = /^(?:\S+ (\d\d:\d\d:\d\d) )?\[(\w+)\] (.*)$/s
 /** The log of the agent from the chosen level on, newest first. */
 export function log(view: View): TemplateResult {
   const { log } = view
-  const contains = filterOf('log')
+  const words = wordsOf('log')
   const least = LOG_LEVELS.findIndex((level) => level === (choice('level') || 'info'))
   const ofLevel = log.filter(({ level }) => LOG_LEVELS.indexOf(level) >= least)
-  const shown = ofLevel.filter(({ line }) => contains(line))
+  const shown = ofLevel.filter(({ line }) => hasWords(line, words))
   return html`<section id="log" aria-label="Log">
     ${heading(
       'Log',

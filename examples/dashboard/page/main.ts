@@ -4,11 +4,12 @@ import { actions } from './actions'
 import { changesBetween } from './changes'
 import { choice, redraw } from './choices'
 import { events } from './events'
-import { header, summary } from './header'
+import { header } from './header'
 import { listenToKeys } from './keys'
 import { log } from './log'
 import { members } from './members'
-import { visible } from './text'
+import { summary } from './summary'
+import { numberOf, visible } from './text'
 import type { View } from './view'
 
 /** How long the server may take to answer, in ms. */
@@ -114,23 +115,26 @@ function draw(): void {
     paused = paused ? undefined : { state, at: now }
     draw()
   }
-  const { allow } = state
+  // A pause does not stop the responses to a query. But Leave is for the agent that the page shows.
+  const actionPanel = actions({ ...view, ...state, health: view.health, asOf: undefined })
   render(
     html`${header(view, paused !== undefined, togglePause)}
-      <main data-outdated=${view.asOf !== undefined} data-acts=${allow.length > 0}>
-        ${summary(view)} ${members(view)} ${events(view)}
-        ${allow.length > 0 ? actions({ ...view, ...state, asOf: undefined }) : nothing} ${log(view)}
+      <main data-outdated=${view.asOf !== undefined}>
+        ${summary(view)}
+        <div class="column">${members(view)} ${actionPanel}</div>
+        <div class="column">${events(view)} ${log(view)}</div>
       </main>
       <nav>
         <a href="#members">Members</a>
-        <a href="#events">Events</a> ${allow.length > 0 ? html`<a href="#actions">Actions</a>` : nothing}
+        ${actionPanel === nothing ? nothing : html`<a href="#actions">Actions</a>`}
+        <a href="#events">Events</a>
         <a href="#log">Log</a>
       </nav>
       <div class="unseen" aria-live="polite"></div>`,
     document.body,
   )
   const failed = view.members.filter(({ status }) => status === 'failed').length
-  const news = view.reason === undefined ? failed > 0 && `${failed} failed` : view.condition
+  const news = view.reason === undefined ? failed > 0 && `${numberOf(failed)} failed` : view.condition
   document.title = [news, visible(state.health?.name ?? 'Serf')].filter(Boolean).join(' · ')
   document.documentElement.style.colorScheme = choice('theme').toLowerCase()
 }

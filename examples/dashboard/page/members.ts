@@ -1,13 +1,15 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
-import type { MemberStatus, ShownMember } from '../state'
-import { bar } from './bar'
-import { activeFilters, choice, choose, filterField, filterOf } from './choices'
+import { gossipAddress, type MemberStatus, type ShownMember } from '../state'
+import { outcome } from './act'
+import { activeFilters, choice, choose, chosen, filterField, hasWords, wordsOf } from './choices'
 import { list } from './list'
+import { dismissButton } from './member-actions'
 import { memberDetails, sinceText } from './member-details'
+import { heading } from './panel'
 import { tagCounts, tagsOf } from './tags'
-import { millisecondsOf, visible } from './text'
+import { millisecondsOf, naturally, visible } from './text'
 import { toolbar } from './toolbar'
-import { heading, type View } from './view'
+import type { View } from './view'
 
 /** In the order in which an operator wants to see them. */
 export const STATUSES: readonly MemberStatus[] = ['failed', 'unknown', 'leaving', 'alive', 'none', 'left']
@@ -22,10 +24,7 @@ const COLUMNS: Readonly<Record<string, Column>> = {
   name: { title: 'Name', rank: ({ name }) => name },
   status: { title: 'Status', rank: ({ status }) => STATUSES.indexOf(status) },
   tags: { title: 'Tags', rank: (member) => tagsOf(member).join() },
-  addr: {
-    title: 'Address',
-    rank: ({ addr, port }) => `${addr}:${port}`.replace(/\d+/g, (digits) => digits.padStart(5, '0')),
-  },
+  addr: { title: 'Address', rank: gossipAddress },
   roundTrip: { title: 'Round trip', rank: ({ roundTrip = -1 }) => roundTrip },
 }
 
@@ -33,23 +32,23 @@ const DAY = 86_400_000 // ms
 
 export function members(view: View): TemplateResult {
   const { members, events, now } = view
-  const contains = filterOf('members')
-  const [status, tag] = [choice('status'), choice('tag')]
   const [column, direction] = sorting()
-  const shown = members
-    .filter((member) => status === '' || member.status === status)
-    .filter((member) => tag === '' || tagsOf(member).includes(tag))
-    .filter((member) => contains([member.name, `${member.addr}:${member.port}`, ...tagsOf(member)].join(' ')))
-    .map((member) => ({ ...member, rank: COLUMNS[column]?.rank(member) ?? 0 }))
-    .sort((a, b) => direction * compare(a.rank, b.rank) || compare(a.name, b.name))
+  const shown = filtered(members)
+    .map((member) => ({ member, rank: COLUMNS[column]?.rank(member) ?? 0 }))
+    .sort((a, b) => direction * compare(a.rank, b.rank) || naturally(a.member.name, b.member.name))
+    .map(({ member }) => member)
   const failures = new Map<string, number>()
   for (const { type, names, at } of events)
     if (type === 'member-failed' && at > now - DAY)
       for (const name of names) failures.set(name, (failures.get(name) ?? 0) + 1)
-  const longest = Math.max(1, ...members.map(({ roundTrip = 0 }) => roundTrip))
-  return html`<section id="members" aria-label="Members">
-    ${heading('Members', view, filterField('members', 'Filter the members by name, address or tag, as in role=web', 'Name, tag or address'))}
-    ${activeFilters(['status', 'tag', 'members'], shown.length, members.length)} ${tagCounts(members)}
+  const longestName = members.reduce((longest, { name }) => Math.max(longest, name.length), 12)
+  const dismiss =
+    choice('status') === 'unknown' && shown.length > 0 ? dismissButton(shown, view.allow) : nothing
+  // The Content-Security-Policy allows the property `style`, but not the attribute.
+  return html`<section id="members" aria-label="Members" .style=${`--name-length: ${longestName}`}>
+    ${heading('Members', view, filterField('members', 'Filter the members by name, address or tag, as in role=web', 'Name, address or tag=value'))}
+    ${activeFilters(['status', 'tag', 'members'], shown.length, members.length, dismiss)}
+    ${outcome('members')} ${tagCounts(shown, members)}
     ${toolbar(
       'columns',
       'Sort the members',
@@ -64,22 +63,38 @@ export function members(view: View): TemplateResult {
       'members',
       shown,
       ({ name }) => name,
-      (member) => row(member, failures.get(member.name) ?? 0, longest, view),
+      (member) => row(member, failures.get(member.name) ?? 0, view),
       members.length > 0 ? 'No member matches the filters.' : 'No members yet.',
     )}
   </section>`
 }
 
+/** `role=web` means exactly this value, as in a query. Any other word can be a part of the name, address or tags. */
+function filtered(members: readonly ShownMember[]): ShownMember[] {
+  const status = choice('status')
+  const isTag = (word: string) => /^[^=]+=./.test(word)
+  const tags = [...chosen('tag'), ...wordsOf('members').filter(isTag)]
+  const words = wordsOf('members').filter((word) => !isTag(word))
+  return members.filter(
+    (member) =>
+      (status === '' || member.status === status) &&
+      tags.every((tag) => tagsOf(member).includes(tag)) &&
+      (words.length === 0 ||
+        hasWords([member.name, gossipAddress(member), ...tagsOf(member)].join(' '), words)),
+  )
+}
+
 /** In the address of the page, `-name` means by name, descending. */
 function sorting(): [column: string, direction: 1 | -1] {
   const [, minus, column = ''] = /^(-?)(\w*)$/.exec(choice('sort')) ?? []
-  return column in COLUMNS ? [column, minus === '-' ? -1 : 1] : ['status', 1]
+  return Object.hasOwn(COLUMNS, column) ? [column, minus === '-' ? -1 : 1] : ['status', 1]
 }
 
-const compare = <T>(a: T, b: T): number => (a < b ? -1 : a > b ? 1 : 0)
+const compare = (a: string | number, b: string | number): number =>
+  typeof a === 'number' && typeof b === 'number' ? a - b : naturally(String(a), String(b))
 
-function row(member: ShownMember, failures: number, longest: number, view: View): TemplateResult {
-  const { name, addr, port, tags, status, roundTrip } = member
+function row(member: ShownMember, failures: number, view: View): TemplateResult {
+  const { name, tags, status, roundTrip } = member
   const open = choice('open') === name
   // A member that fails again and again may be alive at the moment.
   const unsteady = failures > 1 ? `failed ${failures}× in a day` : ''
@@ -90,20 +105,16 @@ function row(member: ShownMember, failures: number, longest: number, view: View)
   }
   return html`<details class="member" data-status=${status} .open=${open} @toggle=${toggled}>
     <summary tabindex="-1">
-      <bdi class="name">${visible(name)}</bdi>
+      <bdi class="node">${visible(name)}</bdi>
       <span class="status"> <i></i>${status} ${note && html`<small class="since">${note}</small>`} </span>
       <span class="tags">
         ${Object.entries(tags)
           .sort()
           .map(([tag, value]) => html`<bdi><small>${visible(tag)}</small> ${visible(value)}</bdi> `)}
       </span>
-      <span class="addr">${addr}:${port}</span>
+      <span class="addr">${gossipAddress(member)}</span>
       <span class="roundTrip">
-        ${
-          roundTrip === undefined || name === view.health?.name
-            ? nothing
-            : html`${bar(Math.log1p(10 * roundTrip) / Math.log1p(10 * longest))} ${millisecondsOf(roundTrip)}`
-        }
+        ${roundTrip === undefined || name === view.health?.name ? nothing : millisecondsOf(roundTrip)}
       </span>
     </summary>
     ${open ? memberDetails(member, view) : nothing}

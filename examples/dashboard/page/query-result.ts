@@ -1,43 +1,69 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
 import type { SentQuery } from '../state'
-import { bar } from './bar'
-import { payloadText, timeOf, visible } from './text'
-import type { View } from './view'
+import { fold, foldedNames, isOpen, NAMES_SHOWN, trackOpen } from './fold'
+import { countOf, naturally, numberOf, payloadText, timeOf, visible } from './text'
 
-/** Who has responded to a query, who has not, and how much time is left. The newest query is open. */
-export const queryResult =
-  ({ now }: View) =>
-  (query: SentQuery, index: number): TemplateResult => {
-    const { at, deadline, name, asked, notAlive, acks, responses, problem } = query
-    const responded = new Set(responses.map(({ from }) => from))
-    const missing = asked.filter((node) => !responded.has(node))
-    const received = missing.filter((node) => acks.includes(node))
-    const others = missing.filter((node) => !acks.includes(node))
-    const left = (deadline - now) / 1_000
-    const done = missing.length === 0 || left < 0 || problem !== undefined
-    const nodes = (label: string, names: readonly string[], kind = 'missing') =>
-      names.length === 0 ? nothing : html`<p class=${kind}><b>${label}</b> ${visible(names.join(', '))}</p>`
-    return html`<details class="query" ?open=${index === 0}>
-      <summary tabindex="-1">
-        <bdi class="name">${visible(name)}</bdi>
-        <span>${asked.length - missing.length} of ${asked.length} responded</span>
-        <span class="pending"
-          >${done ? nothing : html`<b>${missing.length} pending</b>, ${left.toFixed(1)} s left`}</span
-        >
-        <time>${timeOf(at)}</time>
-        ${bar(asked.length === 0 ? 0 : (asked.length - missing.length) / asked.length)}
-      </summary>
-      ${problem === undefined ? nothing : html`<p class="missing">${visible(problem)}</p>`}
-      ${done ? [nodes('Received, no response', received), nodes('No response', others)] : nodes('Pending', missing, 'pending')}
-      ${nodes('Not alive', notAlive)}
-      <dl data-short=${responses.every(({ payload }) => payloadText(payload).length < 12)}>
-        ${responses.map(
-          ({ from, payload }) =>
-            html`<div>
-              <dt><bdi>${visible(from)}</bdi></dt>
-              <dd><bdi class="payload">${visible(payloadText(payload))}</bdi></dd>
-            </div>`,
-        )}
-      </dl>
-    </details>`
+/** If there are more different answers than this, the rarer ones are folded. */
+const ANSWERS_SHOWN = 20
+
+/** What was asked, what the nodes have answered, and who has not. The newest query is open. */
+export function queryResult(query: SentQuery, isNewest: boolean, now: number): TemplateResult {
+  const { id, at, deadline, name, payload, nodes, tags, asked, responses, problem } = query
+  const responded = new Set(responses.map(({ from }) => from))
+  const missing = asked.filter((node) => !responded.has(node))
+  const left = (deadline - now) / 1_000
+  const done = missing.length === 0 || left < 0 || problem !== undefined
+  const progress = `${numberOf(asked.length - missing.length)} of ${numberOf(asked.length)} responded`
+  const filters = [...tags, ...(nodes.length > NAMES_SHOWN ? [countOf(nodes.length, 'named node')] : nodes)]
+  const key = `query ${id}`
+  return html`<details class="query" ?open=${isNewest} @toggle=${trackOpen(key)}>
+    <summary tabindex="-1">
+      <time>${timeOf(at)}</time>
+      <span class="text">
+        <bdi class="name">${visible(name)}</bdi> <bdi class="payload">${visible(payload)}</bdi>
+        <small>to ${filters.length > 0 ? visible(filters.join(', ')) : 'all nodes'}</small>
+      </span>
+      <span class="progress">
+        ${asked.length === 0 ? 'No alive member matches' : progress}${done ? '' : `, ${Math.ceil(left)} s left`}
+      </span>
+    </summary>
+    ${problem === undefined ? nothing : html`<p class="error">${visible(problem)}</p>`}
+    ${isOpen(key) ? [answers(query), silentNodes(query, missing, done)] : nothing}
+  </details>`
+}
+
+function silentNodes({ id, acks, notAlive }: SentQuery, missing: readonly string[], done: boolean): unknown {
+  const acked = new Set(acks)
+  const groups = {
+    pending: done ? [] : missing,
+    'received, no response': done ? missing.filter((node) => acked.has(node)) : [],
+    'no response': done ? missing.filter((node) => !acked.has(node)) : [],
+    'not alive': notAlive,
   }
+  return Object.entries(groups).map(([label, names]) =>
+    names.length === 0 ? nothing : line('missing', label, names, `${id} ${label}`),
+  )
+}
+
+/** One line for each different answer, the most common first. */
+function answers({ id, responses }: SentQuery): unknown {
+  const byText = new Map<string, string[]>()
+  for (const { from, payload } of responses) {
+    // The output of a script usually ends with a line break, and the answer of a program does not.
+    const text = payloadText(payload).trimEnd()
+    if (!byText.has(text)) byText.set(text, [])
+    byText.get(text)?.push(from)
+  }
+  const groups = [...byText].sort(([a, ofA], [b, ofB]) => ofB.length - ofA.length || naturally(a, b))
+  const lines = (some: typeof groups) =>
+    some.map(([text, names]) => line('payload', text || '(empty)', names, `${id}=${text}`))
+  const others = groups.slice(ANSWERS_SHOWN)
+  return html`${lines(groups.slice(0, ANSWERS_SHOWN))}
+  ${others.length > 0 ? fold(String(id), countOf(others.length, 'other answer'), () => lines(others)) : nothing}`
+}
+
+const line = (kind: string, text: string, names: readonly string[], key: string): TemplateResult =>
+  html`<p class="answer">
+    <b>${numberOf(names.length)} ×</b>
+    <span><bdi class=${kind}>${visible(text)}</bdi> ${foldedNames(key, names)}</span>
+  </p>`

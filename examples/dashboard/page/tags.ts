@@ -1,7 +1,7 @@
 import { html, type TemplateResult } from 'lit-html'
 import type { ShownMember } from '../state'
 import { toggle } from './choices'
-import { visible } from './text'
+import { naturally, numberOf, visible } from './text'
 import { toolbar } from './toolbar'
 
 /** A tag with more values tells members apart, and does not group them. */
@@ -12,28 +12,42 @@ export const tagsOf = ({ tags }: ShownMember): string[] =>
     .map(([name, value]) => `${name}=${value}`)
     .sort()
 
-/** How many alive members have each value of a tag, such as each version during a deploy. A click shows them. */
-export function tagCounts(members: readonly ShownMember[]): TemplateResult {
+/** For each tag, how many members have each of its values. */
+export function countTags(members: readonly ShownMember[]): Map<string, Map<string, number>> {
   const tags = new Map<string, Map<string, number>>()
-  for (const member of members.filter(({ status }) => status === 'alive'))
+  for (const member of members)
     for (const [name, value] of Object.entries(member.tags)) {
       const counts = tags.get(name) ?? new Map<string, number>()
       tags.set(name, counts.set(value, (counts.get(value) ?? 0) + 1))
     }
-  const groups = [...tags]
-    .filter(([, counts]) => counts.size > 1 && counts.size <= MOST_VALUES && Math.max(...counts.values()) > 1)
-    .sort(([a, { size: ofA }], [b, { size: ofB }]) => ofA - ofB || (a < b ? -1 : 1))
+  return tags
+}
+
+/** How many of the shown members have each value of a tag, such as each version during a deploy. A click filters. */
+export function tagCounts(shown: readonly ShownMember[], all: readonly ShownMember[]): TemplateResult {
+  const ofAll = countTags(all)
+  /** A tag groups the members if some of them have the same value, but not all. */
+  const isGrouping = (name: string) =>
+    [...(ofAll.get(name)?.values() ?? [])].some((count) => count > 1 && count < all.length)
+  const groups = [...countTags(shown)]
+    .filter(([name, counts]) => counts.size <= MOST_VALUES && isGrouping(name))
+    .sort(([a, ofA], [b, ofB]) => ofA.size - ofB.size || naturally(a, b))
   return toolbar(
     'row tag-counts',
-    'Alive members by tag',
+    'Shown members by tag',
     groups.map(
       ([name, counts]) =>
         html`<span>
           <small>${visible(name)}</small>
           ${[...counts]
-            .sort(([, a], [, b]) => b - a)
+            .sort(([a, ofA], [b, ofB]) => ofB - ofA || naturally(a, b))
             .map(([value, count]) =>
-              toggle('tag', `${name}=${value}`, html`${visible(value)} <small>${count}</small>`),
+              toggle(
+                'tag',
+                `${name}=${value}`,
+                html`${visible(value)} <small>${numberOf(count)}</small>`,
+                true,
+              ),
             )}
         </span>`,
     ),

@@ -28,3 +28,15 @@ export const minuteOf = withDay(MINUTES)
 /** As in `0.42 ms`. */
 export const millisecondsOf = (ms: number): string =>
   `${ms < 1_000 ? Number(ms.toPrecision(2)) : Math.round(ms)} ms`
+
+/** As in `1,682`. */
+export const numberOf = (count: number): string => count.toLocaleString('en')
+
+/** As in `1 key` and `2,000 keys`. */
+export const countOf = (count: number, noun: string): string =>
+  `${numberOf(count)} ${noun}${count === 1 ? '' : 's'}`
+
+const COLLATOR = new Intl.Collator('en', { numeric: true })
+
+/** Sorts `web-2` before `web-10`. */
+export const naturally = (a: string, b: string): number => COLLATOR.compare(a, b)

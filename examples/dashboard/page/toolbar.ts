@@ -11,7 +11,9 @@ export function moveByArrows(event: KeyboardEvent & { currentTarget: HTMLElement
   const step = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }[event.key]
   if (step === undefined) return
   event.preventDefault()
-  const items = [...event.currentTarget.querySelectorAll<HTMLElement>('summary, button[tabindex]')]
+  const items = [...event.currentTarget.querySelectorAll<HTMLElement>('summary, button[tabindex]')].filter(
+    (item) => item.checkVisibility(),
+  )
   const current = items.indexOf(document.activeElement as HTMLElement)
   items[Math.min(Math.max(current + step, 0), items.length - 1)]?.focus()
 }

@@ -1,33 +1,35 @@
 import { type Context, Hono } from 'hono'
-import { auditTime, firstValueFrom, lastValueFrom, map, type Observable, ReplaySubject, tap } from 'rxjs'
+import { HTTPException } from 'hono/http-exception'
+import { catchError, lastValueFrom, type Observable, switchMap } from 'rxjs'
 import { connect, type Connection } from 'serfx'
-import type { QueryRequest, SentQuery } from '../state'
-import { type Cluster, shownPayload } from './cluster'
-import { messageOf } from './message-of'
+import type { QueryRequest } from '../state'
+import { failureOf } from './action-errors'
+import type { Cluster } from './cluster'
+import { sendQuery } from './query'
 
-/** The errors for a body that is not JSON, and for values that serfx refuses. All other errors come from the agent. */
-const INVALID_INPUT = [SyntaxError, TypeError, RangeError]
+const NO_AGENT = 'The agent does not answer, so nothing was sent.'
 
 /** Carries out what a page posts. serfx checks the values, and only then does anything of them appear in the state. */
 export function actions(cluster: Cluster, authKey: string): Hono {
   const app = new Hono()
-  app.onError((error, context) =>
-    context.json({ error: error.message }, INVALID_INPUT.some((type) => error instanceof type) ? 400 : 502),
-  )
+  app.onError((cause, context) => {
+    const { status, error } = failureOf(cause)
+    // The page shows only `error`. `detail` helps those who write their own requests.
+    return context.json({ error, ...(cause.message !== error && { detail: cause.message }) }, status)
+  })
 
   app.post('*', async (context, next) => {
     // The page of another site cannot send JSON to this server: a browser would first ask it for permission.
     if (!context.req.header('content-type')?.startsWith('application/json'))
-      return context.json({ error: 'an action must be sent as JSON' }, 415)
+      refuse(415, 'An action must be sent as JSON.')
     const action = context.req.path.slice(1)
     if (!cluster.state.allow.some((allowed) => allowed === action))
-      return context.json({ error: `this is not allowed: start the dashboard with --allow ${action}` }, 403)
-    if (cluster.state.connection.status !== 'ready')
-      return context.json({ error: 'no agent answers: nothing was sent' }, 503)
+      refuse(403, `This is not allowed: start the dashboard with --allow ${action}`)
+    if (action !== 'dismiss' && cluster.state.connection.status !== 'ready') refuse(503, NO_AGENT)
     return next()
   })
   app.post('/query', async (context) => {
-    await sendQuery(await context.req.json<QueryRequest>())
+    await sendQuery(await context.req.json<QueryRequest>(), withAgent, cluster)
     return context.body(null, 204)
   })
   app.post('/event', async (context) => {
@@ -42,15 +44,42 @@ export function actions(cluster: Cluster, authKey: string): Hono {
     const { addresses } = await context.req.json<{ addresses: string[] }>()
     return run(context, ({ join }) => join(addresses))
   })
+  // With `status`, the request only applies to a member that still has the status which the operator has seen.
   app.post('/force-leave', async (context) => {
-    const { node, prune } = await context.req.json<{ node: string; prune: boolean }>()
+    const { node, prune, status } = await context.req.json<{
+      node: string
+      prune: boolean
+      status?: string
+    }>()
+    const now = cluster.state.members.find(({ name }) => name === node)?.status ?? 'gone'
+    if (status !== undefined && status !== now) refuse(409, `It is ${now} now, so nothing was sent.`)
     return run(context, ({ forceLeave }) => forceLeave(node, { prune }))
   })
-  app.post('/leave', (context) => run(context, ({ leave }) => leave()))
+  // With `node`, the request only applies to the agent of that name. It may have no body at all.
+  app.post('/leave', async (context) => {
+    const { node } = Object(JSON.parse((await context.req.text()) || '{}')) as { node?: string }
+    return run(context, ({ stats, leave }) =>
+      // The name is read on this very connection, because another agent may have taken over the address.
+      stats().pipe(
+        switchMap(({ agent }) =>
+          node === undefined || node === agent.name
+            ? leave()
+            : refuse(409, `The dashboard now uses ${agent.name}, so nothing was sent.`),
+        ),
+      ),
+    )
+  })
+  app.post('/dismiss', async (context) => {
+    const { nodes } = await context.req.json<{ nodes: unknown }>()
+    if (!Array.isArray(nodes)) throw new TypeError('nodes must be an array of names')
+    const names = new Set(nodes)
+    cluster.removeUnknown(({ name }) => names.has(name))
+    return context.body(null, 204)
+  })
   return app
 
   async function run(context: Context, use: (agent: Connection) => Observable<unknown>): Promise<Response> {
-    await lastValueFrom(overOwnConnection(use))
+    await lastValueFrom(withAgent(use))
     return context.body(null, 204)
   }
 
@@ -58,49 +87,20 @@ export function actions(cluster: Cluster, authKey: string): Hono {
    * A frozen agent must not carry out the action when it wakes up. On a new connection, nothing is sent before the
    * agent has answered the handshake.
    */
-  function overOwnConnection<T>(use: (agent: Connection) => Observable<T>): Observable<T> {
-    return connect({ host: cluster.state.connection.address, authKey }, use)
+  function withAgent<T>(use: (agent: Connection) => Observable<T>): Observable<T> {
+    let isOpen = false
+    return connect({ host: cluster.state.connection.address, authKey }, (agent) => {
+      isOpen = true
+      return use(agent)
+    }).pipe(
+      catchError((error: unknown) => {
+        if (isOpen) throw error
+        return refuse(502, NO_AGENT)
+      }),
+    )
   }
+}
 
-  /** Resolves when the agent has accepted the query. Its responses become part of the state. */
-  function sendQuery({ name, payload, filterNodes, filterTags, timeout }: QueryRequest): Promise<unknown> {
-    const options = {
-      filterTags,
-      timeout,
-      requestAck: true,
-      // Until the deadline, so that the connection stays open: Serf logs an error if it cannot report the end.
-      until: 'deadline' as const,
-      ...(filterNodes.length > 0 && { filterNodes }),
-    }
-    const at = Date.now()
-    let sent: SentQuery | undefined
-    const queries = new ReplaySubject<SentQuery>(1)
-    overOwnConnection(({ queryProgress }) => queryProgress(name, payload, options))
-      .pipe(
-        auditTime(100),
-        map(({ asked, notAlive, acks, responses }): SentQuery => {
-          const shown = Array.from(responses.values(), (response) => ({
-            from: response.from,
-            payload: shownPayload(response.payload),
-          }))
-          return {
-            id: at,
-            at,
-            deadline: at + timeout,
-            name,
-            asked,
-            notAlive,
-            acks: [...acks],
-            responses: shown,
-          }
-        }),
-        tap({
-          next: (query) => cluster.setQuery((sent = query)),
-          // If the agent was slow to refuse the query, the page has already been told that it was sent.
-          error: (error: unknown) => sent && cluster.setQuery({ ...sent, problem: messageOf(error) }),
-        }),
-      )
-      .subscribe(queries)
-    return firstValueFrom(queries)
-  }
+function refuse(status: HTTPException['status'], message: string): never {
+  throw new HTTPException(status, { message })
 }

@@ -4,6 +4,7 @@ import { serveStatic } from '@hono/node-server/serve-static'
 import { Hono } from 'hono'
 import { compress } from 'hono/compress'
 import { secureHeaders } from 'hono/secure-headers'
+import { isAlone } from '../state'
 import { actions } from './actions'
 import type { Cluster } from './cluster'
 import type { DashboardOptions } from './dashboard'
@@ -37,7 +38,7 @@ export function createApp(cluster: Cluster, { agent, listen, hosts, page }: Dash
     return context.json(cluster.since(Number(since)))
   })
   app.get('/healthz', (context) => {
-    const { connection, agents, health, events } = cluster.state
+    const { connection, agents, health, members, events } = cluster.state
     const ready = connection.status === 'ready'
     const gaps = events
       .filter(({ type }) => type === 'gap')
@@ -47,6 +48,7 @@ export function createApp(cluster: Cluster, { agent, listen, hosts, page }: Dash
       {
         agents: agents.map(({ address }) => address),
         ...connection,
+        alone: ready && isAlone(members),
         gaps,
         gapCount: gaps.length,
         stats: (ready && health) || null,

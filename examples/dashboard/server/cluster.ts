@@ -1,5 +1,3 @@
-import { isUtf8 } from 'node:buffer'
-import { isDeepStrictEqual } from 'node:util'
 import type { AgentStats, Member, Neighbour, QueryEvent, UserEvent } from 'serfx'
 import {
   type Action,
@@ -7,104 +5,73 @@ import {
   type EventType,
   type Health,
   kindOf,
-  LOG_LEVELS,
   newest,
-  type Rate,
-  RATE_SECONDS,
   type SentQuery,
   type ShownEvent,
-  type ShownPayload,
-  type State,
-  type Update,
+  type ShownMember,
 } from '../state'
 import type { History } from './history'
-import { memberEvents, shownMembers } from './members'
-import { problemOf } from './problem'
+import { levelOf } from './log'
+import { memberEvents } from './member-events'
+import { isExpired, shownMembers } from './members'
+import { shownPayload } from './payload'
+import { problemOf, summaryOf } from './problem'
+import { ratesWith } from './rates'
+import { Redeliveries } from './redeliveries'
+import { Store } from './store'
 
-/** How long the rates are kept, in s. */
-const RATES_KEPT = 300
 /** How many queries are kept. */
 const QUERIES_KEPT = 10
 
-/** What the dashboard knows about the cluster. `state` is replaced at each change, never changed itself. */
-export class Cluster {
-  /** Higher at each start of the dashboard, so that a page which is still open gets everything. */
-  readonly #firstVersion: number
-  /** Increases with each change. Events and log lines take it as their id. */
-  #version: number
-  /** The version in which each part of the state last changed. */
-  readonly #versions = new Map<string, number>()
-  #state: State
+/** What the dashboard knows about the cluster. */
+export class Cluster extends Store {
   /** The name of the last agent that answered. */
   #agentName: string | undefined
-  /** When an agent last answered before the connection was lost. */
+  /** When an agent last answered before the current connection. */
   #heardBefore: number | undefined
   /** What the dashboard knows about the agent from elsewhere than `stats`. */
   #details: Pick<Health, 'keys' | 'started'> = {}
-  /** The ltime of the next user event, as far as the dashboard knows. */
-  #nextLtime = 0
-  /** What `#nextLtime` was when the agent was connected. Events with an earlier ltime are old ones, delivered again. */
-  #oldBelow = 0
-  /** Events since the start, by type. */
+  /** Whether the members are still those of the last start of the dashboard. */
+  #membersAreRestored = true
+  readonly #redeliveries = new Redeliveries()
+  /** Events since the start, by type. A member event counts once for each of its members. */
   readonly eventTotals = new Map<EventType, number>()
 
   constructor(allow: readonly Action[], addresses: readonly string[], past: History) {
-    this.#firstVersion = this.#version = Math.max(1_000 * Date.now(), (past.events[0]?.id ?? 0) + 1)
-    this.#agentName = past.agent
-    this.#state = {
+    super({
       allow,
-      connection: {
-        address: addresses[0] ?? '',
-        status: 'connecting',
-        since: Date.now(),
-        heard: past.heard,
-      },
+      connection: { address: addresses[0] ?? '', status: 'connecting', since: Date.now(), heard: past.heard },
       agents: addresses.map((address) => ({ address })),
       health: undefined,
-      members: [],
+      members: past.members,
       events: past.events,
       rates: [],
       log: [],
       queries: [],
-    }
-  }
-
-  get state(): State {
-    return this.#state
+    })
+    this.#agentName = past.agent
   }
 
   /** What the next start of the dashboard needs to know. */
   get history(): History {
-    const { connection, events } = this.#state
-    return { agent: this.#agentName, heard: connection.heard, events }
+    const { connection, events, members } = this.state
+    return { agent: this.#agentName, heard: connection.heard, events, members }
   }
 
-  /** What has changed since a version; everything if the version is not from this start of the dashboard. */
-  since(version: number): Update {
-    const complete = !(version >= this.#firstVersion && version <= this.#version)
-    const isNew = ({ id }: { id: number }) => complete || id > version
-    const { events, log, ...others } = this.#state
-    const changed = Object.entries(others).filter(
-      ([part]) => complete || (this.#versions.get(part) ?? 0) > version,
-    )
-    return {
-      ...Object.fromEntries(changed),
-      events: events.filter(isNew),
-      log: log.filter(isNew),
-      version: this.#version,
-      complete,
-      now: Date.now(),
-    }
+  /** Called before each attempt to read an agent. */
+  setConnecting(): void {
+    this.#heardBefore = this.state.connection.heard
+    this.#details = {}
   }
 
   /** Called with each answer of the connected agent. */
-  setStats(address: string, { agent, serf }: AgentStats): void {
+  setStats(address: string, stats: AgentStats): void {
+    const { agent, serf } = stats
     const now = Date.now()
-    const { status, since, heard } = this.#state.connection
-    const isNew = status !== 'ready'
-    this.#nextLtime = Math.max(this.#nextLtime, Number(serf.event_time))
+    const { status, since, heard, address: previous } = this.state.connection
+    const isNew = status !== 'ready' || address !== previous
+    this.#redeliveries.setAgentLtime(Number(serf.event_time), isNew)
     if (isNew) {
-      this.#oldBelow = this.#nextLtime
       this.addLogLines([`[INFO] dashboard: log of ${address} from here on`])
       const isOther = this.#agentName !== undefined && this.#agentName !== agent.name
       // `restarted` means the dashboard: `heard` is then from its history.
@@ -113,8 +80,9 @@ export class Cluster {
         this.addEvents([{ at: now, type: 'gap', names: [reason], completeUntil: heard }])
     }
     this.#agentName = agent.name
-    this.setAvailable(address, agent.name)
-    this.#change({
+    this.setAvailable(address, stats)
+    this.removeUnknown(isExpired)
+    this.change({
       connection: { address, status: 'ready', since: isNew ? now : since, heard: now },
       health: {
         name: agent.name,
@@ -130,30 +98,18 @@ export class Cluster {
 
   /** The connection is lost, or could not be made. */
   setDisconnected(address: string, error: unknown): void {
-    const { connection } = this.#state
-    const wasReady = connection.status === 'ready'
-    this.#heardBefore = connection.heard
-    this.#details = {}
     this.setUnavailable(address, error)
-    const unavailable = this.#state.agents.flatMap(({ problem, ...agent }) =>
-      problem ? { ...agent, ...problem } : [],
-    )
-    this.#change({
-      connection: {
-        ...connection,
-        status: wasReady ? 'reconnecting' : connection.status,
-        since: wasReady ? Date.now() : connection.since,
-        error: unavailable
-          .map((agent) => `${agent.name ?? 'The agent'} at ${agent.address} ${agent.error}`)
-          .join('; '),
-        remedy: [...new Set(unavailable.map(({ remedy }) => remedy))].join(' '),
-      },
-    })
+    const { connection, agents } = this.state
+    const lost = connection.status === 'ready' && { status: 'reconnecting' as const, since: Date.now() }
+    this.change({ connection: { ...connection, ...lost, ...summaryOf(agents) } })
   }
 
   /** One of the agents answers, connected or not. */
-  setAvailable(address: string, name: string): void {
-    this.#changeAgent(address, () => ({ address, name }))
+  setAvailable(address: string, { agent, serf }: AgentStats): void {
+    // `members` includes the failed and the left ones. Source: serf/serf.go, `Stats`.
+    const alive = Number(serf.members) - Number(serf.failed) - Number(serf.left)
+    const healthScore = Number(serf.health_score ?? 0)
+    this.#changeAgent(address, () => ({ address, name: agent.name, alive, healthScore }))
   }
 
   /** One of the agents does not answer. */
@@ -167,10 +123,19 @@ export class Cluster {
 
   /** @param first Whether this is the first list of an agent that has just been connected. */
   setMembers(listed: ReadonlyMap<string, Member>, first: boolean): void {
-    const before = this.#state.members
+    // Since the last start, the address may have come to lead to another cluster, as that of an SSH tunnel does.
+    const isOtherCluster =
+      this.#membersAreRestored && !this.state.members.some(({ name }) => listed.has(name))
+    this.#membersAreRestored = false
+    const before = isOtherCluster ? [] : this.state.members
     const members = shownMembers(before, listed, first, this.#heardBefore)
-    this.#change({ members })
+    this.change({ members })
     if (before.length > 0) this.addEvents(memberEvents(before, members))
+  }
+
+  removeUnknown(selects: (member: ShownMember) => boolean): void {
+    const members = this.state.members.filter((member) => member.status !== 'unknown' || !selects(member))
+    if (members.length < this.state.members.length) this.change({ members })
   }
 
   /** @param agentLtime The ltime that the agent's next user event will have. */
@@ -179,11 +144,7 @@ export class Cluster {
     this.addEvents(
       events.map(({ type, name, ltime, payload }) => {
         const event = { at, type, names: [name], ltime, payload: shownPayload(payload) }
-        if (type === 'query') return event
-        this.#nextLtime = Math.max(this.#nextLtime, ltime + 1)
-        // After a restart of all agents, the ltime begins at 1 again, and the events are new.
-        const isOld = ltime < this.#oldBelow && agentLtime >= this.#oldBelow
-        return isOld ? { ...event, ...this.#redelivery(event) } : event
+        return type === 'query' ? event : this.#redeliveries.mark(event, agentLtime, this.state.events)
       }),
     )
   }
@@ -191,25 +152,26 @@ export class Cluster {
   /** @param added Oldest first. */
   addEvents(added: readonly Omit<ShownEvent, 'id'>[]): void {
     if (added.length === 0) return
-    const events = added.map((event) => ({ ...event, id: ++this.#version })).reverse()
+    const events = added.map((event) => ({ ...event, id: this.nextId() })).reverse()
     const counted = events.filter(({ redelivered }) => redelivered !== true)
-    for (const { type } of counted) this.eventTotals.set(type, (this.eventTotals.get(type) ?? 0) + 1)
-    this.#change({
-      events: newest([...events, ...this.#state.events], kindOf),
-      rates: ratesWith(this.#state.rates, counted.map(kindOf)),
+    for (const { type, names } of counted)
+      this.eventTotals.set(type, (this.eventTotals.get(type) ?? 0) + names.length)
+    this.change({
+      events: newest([...events, ...this.state.events], kindOf),
+      rates: ratesWith(this.state.rates, counted),
     })
   }
 
   addLogLines(lines: readonly string[]): void {
     if (lines.length === 0) return
-    const added = lines.map((line) => ({ id: ++this.#version, level: levelOf(line), line })).reverse()
-    this.#change({ log: newest([...added, ...this.#state.log], ({ level }) => level) })
+    const added = lines.map((line) => ({ id: this.nextId(), level: levelOf(line), line })).reverse()
+    this.change({ log: newest([...added, ...this.state.log], ({ level }) => level) })
   }
 
   setRoundTrips(neighbours: readonly Neighbour[]): void {
     const roundTrips = new Map(neighbours.map(({ member, rtt }) => [member.name, rtt]))
-    this.#change({
-      members: this.#state.members.map((member) => ({ ...member, roundTrip: roundTrips.get(member.name) })),
+    this.change({
+      members: this.state.members.map((member) => ({ ...member, roundTrip: roundTrips.get(member.name) })),
     })
   }
 
@@ -220,50 +182,13 @@ export class Cluster {
 
   /** Adds a query that was sent from the dashboard, or its new state. */
   setQuery(query: SentQuery): void {
-    const others = this.#state.queries.filter(({ id }) => id !== query.id)
-    this.#change({ queries: [...others, query].sort((a, b) => b.id - a.id).slice(0, QUERIES_KEPT) })
+    const others = this.state.queries.filter(({ id }) => id !== query.id)
+    this.change({ queries: [...others, query].sort((a, b) => b.id - a.id).slice(0, QUERIES_KEPT) })
   }
 
   #changeAgent(address: string, change: (agent: Agent) => Agent): void {
-    this.#change({
-      agents: this.#state.agents.map((agent) => (agent.address === address ? change(agent) : agent)),
+    this.change({
+      agents: this.state.agents.map((agent) => (agent.address === address ? change(agent) : agent)),
     })
   }
-
-  #change(parts: Partial<State>): void {
-    this.#state = { ...this.#state, ...parts }
-    this.#version++
-    for (const part of Object.keys(parts)) this.#versions.set(part, this.#version)
-  }
-
-  /**
-   * How an old user event is marked. It is the same event if ltime, name and payload are the same. If the dashboard has
-   * other events of that ltime, but not this one, the event is new after all.
-   */
-  #redelivery({ names, ltime, payload }: Omit<ShownEvent, 'id'>): Partial<ShownEvent> {
-    const known = this.#state.events.filter((event) => event.type === 'user' && event.ltime === ltime)
-    const same = known.find(
-      (event) => event.names[0] === names[0] && isDeepStrictEqual(event.payload, payload),
-    )
-    return known.length === 0 || same ? { redelivered: true, firstAt: same?.firstAt ?? same?.at } : {}
-  }
 }
-
-/** Adds events to the current rate. `kinds` has the kind of each of them. */
-function ratesWith(before: readonly Rate[], kinds: readonly string[]): Rate[] {
-  const second = RATE_SECONDS * Math.floor(Date.now() / 1_000 / RATE_SECONDS)
-  const current = before.find((rate) => rate.second === second)
-  const countOf = (kind: keyof Rate) =>
-    (current?.[kind] ?? 0) + kinds.filter((known) => known === kind).length
-  return [
-    ...before.filter((rate) => rate !== current && rate.second > second - RATES_KEPT),
-    { second, member: countOf('member'), user: countOf('user'), query: countOf('query') },
-  ]
-}
-
-export const shownPayload = (payload: Buffer): ShownPayload =>
-  isUtf8(payload) ? { text: payload.toString() } : { hex: payload.toString('hex') }
-
-/** As in `2026/11/24 03:09:49 [WARN] agent.ipc: …`. */
-const levelOf = (line: string) =>
-  LOG_LEVELS.find((level) => line.includes(`[${level.toUpperCase()}`)) ?? 'info'

@@ -4,8 +4,7 @@ import type { Action } from '../state'
 import { createApp } from './app'
 import { Cluster } from './cluster'
 import { type AgentOptions, followAgents } from './follow-agents'
-import { readHistory, writeHistory } from './history'
-import { messageOf } from './message-of'
+import { keepSaving, readHistory } from './history-file'
 import { addressOf, type ListenAddress } from './options'
 
 export interface DashboardOptions {
@@ -17,7 +16,7 @@ export interface DashboardOptions {
   hosts: readonly string[]
   /** The folder with the files of the page. */
   page: string
-  /** A file that keeps the events for the next start. Default: none. */
+  /** A file that keeps the events and members for the next start. Default: none. */
   history?: string | undefined
 }
 
@@ -27,13 +26,10 @@ export interface Dashboard {
   close: () => Promise<void>
 }
 
-/** How often new events are written to the history, in ms. */
-const SAVE_INTERVAL = 10_000
-
 /** Starts the dashboard, and resolves when pages can be opened, also if no agent answers yet. */
 export async function startDashboard(options: DashboardOptions): Promise<Dashboard> {
   const { agent, listen, allow, history } = options
-  const past = history === undefined ? { events: [] } : readHistory(history)
+  const past = history === undefined ? { events: [], members: [] } : readHistory(history)
   const cluster = new Cluster(allow, agent.addresses, past)
   const server = serve({ fetch: createApp(cluster, options).fetch, hostname: listen.host, port: listen.port })
   await new Promise((resolve, reject) => {
@@ -43,30 +39,15 @@ export async function startDashboard(options: DashboardOptions): Promise<Dashboa
     })
   })
   const following = followAgents(agent, cluster)
+  const stopSaving = history === undefined ? undefined : keepSaving(history, () => cluster.history)
 
-  let saved = cluster.state.events
-  const save = () => {
-    if (history === undefined) return
-    saved = cluster.state.events
-    try {
-      writeHistory(history, cluster.history)
-    } catch (error) {
-      clearInterval(saving)
-      console.error(`The events are not kept for the next start: ${messageOf(error)}`)
-    }
-  }
-  const saving = setInterval(() => {
-    if (cluster.state.events !== saved) save()
-  }, SAVE_INTERVAL)
-
-  const { address, family, port } = server.address() as AddressInfo
+  const { address: host, port } = server.address() as AddressInfo
   return {
-    url: `http://${family === 'IPv6' ? `[${address}]` : address}:${port}/`,
+    url: `http://${addressOf({ host, port })}/`,
     cluster,
     close: async () => {
       following.unsubscribe()
-      clearInterval(saving)
-      save()
+      stopSaving?.()
       await new Promise((resolve) => {
         server.close(resolve)
         if ('closeAllConnections' in server) server.closeAllConnections()

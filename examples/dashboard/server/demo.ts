@@ -1,49 +1,44 @@
 import { TestAgent } from 'serfx/testing'
-
-/** The nodes of the demo, each with its distance in ms. The first is the agent. */
-const NODES = [
-  ['gateway-1', 0, { role: 'gateway', zone: 'eu-west-1a', version: '4.2.1' }],
-  ['gateway-2', 0.8, { role: 'gateway', zone: 'eu-west-1b', version: '4.2.1' }],
-  ['api-1', 0.4, { role: 'api', zone: 'eu-west-1a', version: '4.2.1' }],
-  ['api-2', 0.9, { role: 'api', zone: 'eu-west-1b', version: '4.2.1' }],
-  ['api-3', 71.6, { role: 'api', zone: 'us-east-1a', version: '4.2.0' }],
-  ['web-1', 0.5, { role: 'web', zone: 'eu-west-1a', version: '4.2.1' }],
-  ['web-2', 1.1, { role: 'web', zone: 'eu-west-1b', version: '4.2.1' }],
-  ['web-3', 72.4, { role: 'web', zone: 'us-east-1a', version: '4.2.0', canary: 'true' }],
-  ['postgres-primary', 0.3, { role: 'db', zone: 'eu-west-1a', shard: '0' }],
-  ['postgres-replica-1', 1.2, { role: 'db', zone: 'eu-west-1b', shard: '0' }],
-  ['postgres-replica-2', 74.1, { role: 'db', zone: 'us-east-1a', shard: '0' }],
-  ['redis-1', 0.6, { role: 'cache', zone: 'eu-west-1a' }],
-  ['redis-2', 73.2, { role: 'cache', zone: 'us-east-1a' }],
-  ['worker-1', 1.4, { role: 'worker', zone: 'eu-west-1b', queue: 'mail' }],
-  ['worker-2', 131.8, { role: 'worker', zone: 'ap-south-1a', queue: 'reports' }],
-  ['metrics-1', 0.7, { role: 'metrics', zone: 'eu-west-1a' }],
-] as const
+import { fleet } from './fleet'
 
 const EVENTS = [
-  ['deploy', '{"service":"api","version":"4.2.1","by":"ci"}'],
+  ['deploy', '{"service":"api","by":"ci"}'],
   ['cache-purge', '/assets/*'],
   ['config-reload', 'nginx'],
-  ['backup-finished', 'postgres-replica-1 18.4 GB in 6 m 12 s'],
-  ['certificate-renewed', 'gateway.example.org'],
+  ['backup-finished', '18.4 GB in 6 m 12 s'],
+  ['certificate-renewed', 'api.example.org'],
 ] as const
 
 /** How many events come in each turn. */
 const BURSTS = [1, 0, 1, 2, 0, 1, 5, 3, 1, 0, 0, 1, 0, 2]
+/** Milliseconds from the agent. */
+const DISTANCES: Readonly<Record<string, number>> = { 'eu-west-1a': 0.3, 'us-east-1a': 71 }
 /** Fails now and then, and comes back. */
-const UNSTEADY = 'worker-2'
+const UNSTEADY = 'prod-us-east-1-worker-0002'
 /** Answers no query. */
-const SILENT = 'redis-2'
-/** Gets a new version now and then, one node after the other. */
-const DEPLOYED = ['api-3', 'web-3', 'api-1', 'web-1', 'api-2', 'web-2', 'gateway-1', 'gateway-2']
+const SILENT = 'prod-eu-west-1-redis-0002'
+/** Never gets a new version. */
+const FORGOTTEN = 'prod-eu-west-1-webhook-0003'
+
+/** Starts an agent with a simulated cluster that stays as it is. */
+export async function startFleet(size: number): Promise<TestAgent> {
+  const members = fleet(size).map((member) =>
+    member.name === FORGOTTEN ? { ...member, tags: { ...member.tags, version: '1.3.9' } } : member,
+  )
+  const agent = await TestAgent.start({ name: members[0]?.name, tags: members[0]?.tags, members })
+  for (const [index, { name, tags }] of members.entries()) {
+    const ms = index === 0 ? 0 : (DISTANCES[tags.zone] ?? 0.9) + (index % 7) / 10
+    agent.place(name, { vec: [ms / 1_000, 0, 0, 0, 0, 0, 0, 0], height: 0, adjustment: 0, error: 0 })
+  }
+  return agent
+}
 
 /** Starts an agent in whose cluster things happen. */
 export async function startDemo(): Promise<TestAgent> {
-  const [[name, , tags]] = NODES
-  const members = NODES.map(([node, , nodeTags]) => ({ name: node, tags: nodeTags }))
-  const agent = await TestAgent.start({ name, tags, members, queryTimeout: 2_000 })
-  for (const [node, distance] of NODES)
-    agent.place(node, { vec: [distance / 1_000, 0, 0, 0, 0, 0, 0, 0], height: 0, adjustment: 0, error: 0 })
+  const agent = await startFleet(60)
+  const deployed = agent.members.filter(({ tags }) => tags['role'] === 'api')
+  const tagsOf = (node: string) => agent.members.find(({ name }) => name === node)?.tags
+  agent.onQuery('version', ({ node }) => (node === SILENT ? undefined : tagsOf(node)?.['version']))
   agent.onQuery('uptime', ({ node }) => (node === SILENT ? undefined : `${Math.floor(process.uptime())} s`))
 
   const log = (text: string) => agent.log(`agent: Received event: ${text}`)
@@ -59,9 +54,9 @@ export async function startDemo(): Promise<TestAgent> {
     if (turn % 60 === 10) agent.fail(UNSTEADY)
     if (turn % 60 === 30) agent.join({ name: UNSTEADY })
     if (turn % 6 === 0) {
-      const node = DEPLOYED[(turn / 6 - 1) % DEPLOYED.length] ?? name
-      const version = `4.${3 + Math.floor((turn / 6 - 1) / DEPLOYED.length)}.0`
-      agent.update(node, { ...NODES.find(([known]) => known === node)?.[2], version })
+      const step = turn / 6 - 1
+      const { name, tags } = deployed[step % deployed.length] ?? { name: agent.name }
+      agent.update(name, { ...tags, version: `1.${5 + Math.floor(step / deployed.length)}.0` })
       log('member-update')
     }
   }, 2_500).unref()

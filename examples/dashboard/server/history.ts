@@ -1,10 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
-import { homedir } from 'node:os'
-import { dirname, join } from 'node:path'
-import type { ShownEvent } from '../state'
-import { addressOf, type ListenAddress, DEFAULT_LISTEN } from './options'
+import type { ShownEvent, ShownMember } from '../state'
 
-/** What a file keeps for the next start of the dashboard. */
+/** What the dashboard keeps for its next start. */
 export interface History {
   /** The name of the last agent that answered. */
   agent?: string | undefined
@@ -12,44 +8,68 @@ export interface History {
   heard?: number | undefined
   /** Newest first. */
   events: readonly ShownEvent[]
+  /** All of them, because the agent may forget any member while the dashboard is down. */
+  members: readonly ShownMember[]
 }
 
-/**
- * The path of that file, in the user's folder for the state of programs. There is none for a user without a home, as in
- * some containers, and none with port 0, because the next start would listen on another port.
- */
-export function historyFileOf(agent: string, listen: ListenAddress): string | undefined {
-  if (listen.port === 0) return undefined
+type Fields = Readonly<Record<string, unknown>>
+
+/** One line of JSON for each event and member, so that damage costs only the lines that it hits. */
+export function historyText({ agent, heard, events, members }: History): string {
+  const memberLines = members.map((member) => ({ ...member, roundTrip: undefined }))
+  return [{ agent, heard }, ...memberLines, ...events].map((line) => `${JSON.stringify(line)}\n`).join('')
+}
+
+/** Leaves out the damaged lines. Returns `undefined` if nothing in the text looks like a history. */
+export function parseHistory(text: string): History | undefined {
+  const lines = text.split('\n').map(parseLine)
+  const head = lines.slice(0, 1).find(isHead)
+  const [events, members] = [lines.filter(isEvent), lines.filter(isMember)]
+  if (text !== '' && !head && events.length + members.length === 0) return undefined
+  return { ...head, events, members }
+}
+
+function parseLine(line: string): unknown {
   try {
-    const folder = process.env['XDG_STATE_HOME'] || join(homedir(), '.local/state')
-    const name = addressOf(listen) === DEFAULT_LISTEN ? agent : `${agent} ${addressOf(listen)}`
-    return join(folder, 'serfx-dashboard', `${encodeURIComponent(name)}.jsonl`)
+    return JSON.parse(line)
   } catch {
     return undefined
   }
 }
 
-/** Leaves out what cannot be read. */
-export function readHistory(file: string): History {
-  const [head, ...events] = existsSync(file) ? readFileSync(file, 'utf8').split('\n').map(parsed) : []
-  return { agent: head?.agent, heard: head?.heard, events: events.filter(isEvent) }
+const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+const isText = (value: unknown): boolean => typeof value === 'string'
+const hasTexts = (value: unknown): boolean => isObject(value) && Object.values(value).every(isText)
+/** The page cannot format a time that no `Date` can have. */
+const isTime = (value: unknown): boolean =>
+  typeof value === 'number' && !Number.isNaN(new Date(value).getTime())
+
+const isHead = (line: unknown): line is Pick<History, 'agent' | 'heard'> =>
+  isObject(line) &&
+  Object.entries(line).every(([key, value]) =>
+    key === 'agent' ? isText(value) : key === 'heard' && isTime(value),
+  )
+
+function isEvent(line: unknown): line is ShownEvent {
+  if (!isObject(line)) return false
+  const { id, at, type, names, change = '', payload = {}, firstAt = 0, completeUntil = 0 } = line
+  return (
+    typeof id === 'number' &&
+    Array.isArray(names) &&
+    [type, change, ...(names as unknown[])].every(isText) &&
+    [at, firstAt, completeUntil].every(isTime) &&
+    hasTexts(payload)
+  )
 }
 
-function parsed(line: string): Partial<History & ShownEvent> {
-  try {
-    return (JSON.parse(line) as Partial<History & ShownEvent> | null) ?? {}
-  } catch {
-    return {}
-  }
-}
-
-const isEvent = (event: Partial<ShownEvent>): event is ShownEvent =>
-  typeof event.id === 'number' && Array.isArray(event.names)
-
-/** Writes one line for each event. Only the user can read the file. The old one stays until the new one is complete. */
-export function writeHistory(file: string, { events, ...others }: History): void {
-  const text = [others, ...events].map((line) => `${JSON.stringify(line)}\n`).join('')
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
-  writeFileSync(`${file}.new`, text, { mode: 0o600 })
-  renameSync(`${file}.new`, file)
+function isMember(line: unknown): line is ShownMember {
+  if (!isObject(line)) return false
+  const { name, addr, status, tags, since, lastListed } = line
+  return (
+    [name, addr, status].every(isText) &&
+    hasTexts(tags) &&
+    isTime(since) &&
+    (status === 'unknown' ? isObject(lastListed) && isTime(lastListed['at']) : lastListed === undefined)
+  )
 }

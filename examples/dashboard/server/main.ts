@@ -5,7 +5,7 @@ import { printError } from '../../terminal/print-error'
 import type { Connection } from '../state'
 import { startDashboard } from './dashboard'
 import { startDemo } from './demo'
-import { historyFileOf } from './history'
+import { historyFileOf } from './history-file'
 import { addressOf, readOptions, USAGE } from './options'
 
 async function main(): Promise<void> {

@@ -32,7 +32,7 @@ export function metrics(cluster: Cluster, pages: number): string {
     ...(ready ? ofCluster(cluster) : []),
     [
       'serf_events_total',
-      'Events since the dashboard started, by type.',
+      'Events since the dashboard started, by type. A member event counts once for each member.',
       EVENTS.map((type) => [eventTotals.get(type) ?? 0, { type }]),
     ],
     ['serf_stream_gaps_total', 'Places where events may have been lost.', [[eventTotals.get('gap') ?? 0]]],

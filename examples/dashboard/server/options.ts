@@ -16,12 +16,12 @@ export const DEFAULT_LISTEN = '127.0.0.1:7380'
 
 export const USAGE = `serfx-dashboard [options]
 
-  --agent HOST:PORT        the RPC address of an agent; without it, a demo cluster is started. If repeated, the next
-                           agent of the same cluster takes over when one is away
-  --auth-key-file FILE     a file with the rpc_auth of the agents
-  --allow ACTIONS          what a page may do: ${ACTIONS.join(',')}; nothing by default, ${DEMO_ACTIONS} with the demo cluster
-  --listen HOST:PORT       where to serve; ${DEFAULT_LISTEN} by default. Beyond loopback, everyone who reaches it sees the cluster
-  --host NAME              a name besides localhost under which it is reached; may be repeated`
+  --agent HOST:PORT      the RPC address of an agent; repeat it for failover (default: a demo cluster)
+  --auth-key-file FILE   a file with the rpc_auth of the agents
+  --allow ACTIONS        what the page may do: ${ACTIONS.join(',')}
+                         (default: nothing, or ${DEMO_ACTIONS} with the demo cluster)
+  --listen HOST:PORT     the address of the page; everyone who can reach it sees the cluster (default: ${DEFAULT_LISTEN})
+  --host NAME            a host name besides localhost under which browsers open the page; can be repeated`
 
 /** Reads the command line. Without agents, it is for the demo cluster. Throws an error that says what is wrong. */
 export function readOptions(args: readonly string[]): Omit<DashboardOptions, 'page' | 'history'> {

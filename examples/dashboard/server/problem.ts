@@ -1,5 +1,5 @@
 import { ConnectionError, SerfError } from 'serfx'
-import type { Problem } from '../state'
+import type { Agent, Problem } from '../state'
 import { messageOf } from './message-of'
 
 const PROBLEMS: Readonly<Record<string, readonly [error: string, remedy: string]>> = {
@@ -44,5 +44,14 @@ export function problemOf(error: unknown, hasAnswered: boolean): Problem {
   return {
     error: `cannot be reached (${error instanceof ConnectionError ? code : messageOf(error)})`,
     remedy: 'Check the address of --agent, and whether a firewall is in between.',
+  }
+}
+
+/** The problems of all agents in one sentence, and their remedies. */
+export function summaryOf(agents: readonly Agent[]): { error: string; remedy: string } {
+  const down = agents.flatMap(({ problem, ...agent }) => (problem ? { ...agent, ...problem } : []))
+  return {
+    error: down.map(({ name = 'The agent', address, error }) => `${name} at ${address} ${error}`).join('; '),
+    remedy: [...new Set(down.map(({ remedy }) => remedy))].join(' '),
   }
 }

@@ -1,4 +1,8 @@
-import type { Health } from '../state'
+import { type Health, LOG_LEVELS, type LogLine } from '../state'
+
+/** As in `2026/11/24 03:09:49 [WARN] agent.ipc: …`. */
+export const levelOf = (line: string): LogLine['level'] =>
+  LOG_LEVELS.find((level) => line.includes(`[${level.toUpperCase()}`)) ?? 'info'
 
 /**
  * Finds out when the agent started. Only its log says so, of which the agent keeps the last 512 lines. The log may use
