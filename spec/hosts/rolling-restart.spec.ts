@@ -28,6 +28,22 @@ const restartsOf = (host: Host): number => host.read('restarts').split('restart 
 /** The recipe, with less time to wait for an answer that does not come. */
 const impatient = (): string => replaced(fromManual('rolling-restart.mjs'), '60_000', '8_000')
 
+it.concurrent('a rolling restart reaches every node although 5 % of all packets are lost', async () => {
+  await using network = await startWebHosts(10)
+  await network.losePackets(5)
+  const restarted = network.hosts.map(({ name }) => `${name} restarted`)
+  for (const host of network.hosts.slice(0, 3))
+    expect((await host.node(impatient()).succeeded()).sort()).toEqual(['10 nodes', ...restarted])
+  expect(network.hosts.filter((host) => restartsOf(host) < 3)).toEqual([])
+})
+
+it.concurrent('a rolling restart does not restart a node again whose direct answer is lost', async () => {
+  await using network = await startWebHosts(4)
+  await network.host(1).losePackets(100, network.host(4))
+  await network.host(1).node(fromManual('rolling-restart.mjs')).succeeded()
+  expect(network.hosts.map(restartsOf)).toEqual([1, 1, 1, 1])
+})
+
 it.concurrent(
   'a rolling restart asks a node once more if no answer comes, and then ends with status 1',
   async () => {
