@@ -1,8 +1,10 @@
 /**
- * A Serf agent in the same process, for tests of programs that use serfx. Start with {@link TestAgent}.
+ * For tests without Serf. {@link TestAgent} is an agent in the same process, for programs that use serfx.
+ * {@link runHandler} runs a handler script as an agent would.
  * @module serfx/testing
  */
 export { TestAgent } from './agent'
+export { runHandler } from './scripts/run-handler'
 
 export type { MemberEventType } from '../events/event'
 export type { Member, MemberStatus } from '../members/member'
@@ -17,3 +19,5 @@ export type { AgentFaults, Ending, Fault } from './server/faults'
 export type { TestAgentOptions } from './options'
 export type { CapturedAnswer } from './cluster/pending-query'
 export type { ReceivedRequest } from './server/session'
+export type { HandlerResult, HandlerSettings, NoAnswerReason } from './scripts/run-handler'
+export type { HandlerEvent } from './scripts/script-input'

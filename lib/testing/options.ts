@@ -68,7 +68,7 @@ const NUMBERS = {
   recordsAfterStop: 0,
 }
 
-const DEFAULTS = {
+export const DEFAULTS = {
   name: 'test-agent',
   authKey: '',
   encryptKey: undefined,
