@@ -1,6 +1,6 @@
-import { writeFileSync } from 'node:fs'
+import { writeSync } from 'node:fs'
 import type { Payload } from '../payload'
-import { messageOf } from '../support/system-error'
+import { codeOf, messageOf } from '../support/system-error'
 import { handlerError } from './handler-error'
 
 /**
@@ -9,9 +9,7 @@ import { handlerError } from './handler-error'
 const MAX_ANSWER_BYTES = 8192
 
 /** Returns a function that writes one answer. Calls after that reject with `ALREADY_ANSWERED`. */
-export function answerOnce(
-  write: (bytes: Buffer) => void | Promise<void>,
-): (payload: Payload) => Promise<void> {
+export function answerOnce(write: (bytes: Buffer) => Promise<void>): (payload: Payload) => Promise<void> {
   let answered = false
   return async (payload) => {
     const bytes = Buffer.from(payload as string)
@@ -38,7 +36,16 @@ export function answerOnce(
 }
 
 /** Writes to file descriptor 1, because the first use of `process.stdout` takes some milliseconds. */
-export const writeProcessStdout = (bytes: Buffer): void => writeFileSync(1, bytes)
+export async function writeProcessStdout(bytes: Buffer): Promise<void> {
+  let written = 0
+  try {
+    while (written < bytes.length) written += writeSync(1, bytes, written)
+  } catch (error) {
+    if (codeOf(error) !== 'EAGAIN') throw error
+    // The script has used `process.stdout`, which makes the pipe non-blocking, and has filled it.
+    await writeStream(process.stdout, bytes.subarray(written))
+  }
+}
 
 export const writeStream = (stream: NodeJS.WritableStream, bytes: Buffer): Promise<void> =>
   new Promise((resolve, reject) => {

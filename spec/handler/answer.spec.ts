@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { PassThrough, Writable } from 'node:stream'
 import { of } from 'rxjs'
 import { events, ofQuery, respond, type ScriptQueryEvent } from 'serfx/handler'
+import { runHandler } from 'serfx/testing'
 import { ask, askUntilAnswered } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { valueOf, valuesOf } from '../support/observe/values'
@@ -61,6 +62,17 @@ it('a script ends with status 1 if nobody reads its answer any more', async () =
   })
   expect(status).toBe(1)
   expect(stderr).toContain("code: 'ANSWER_NOT_SENT'")
+})
+
+it('a script that has filled its pipe answers when there is room again', async () => {
+  // The reader begins when the script has made its first attempt, and has said so through the FIFO.
+  const command = `mkfifo tried; ./fills-stdout.mjs 2>tried | { read -r _ <tried; tail -c 3; }`
+  const { answer } = await runHandler(
+    command,
+    { type: 'query', name: 'load' },
+    { cwd: folder, timeout: 50_000 },
+  )
+  expect(answer?.text).toBe('0.5')
 })
 
 it('an agent sends up to 8192 bytes of a script, if its limit allows that, and nothing if the script fails', async () => {
