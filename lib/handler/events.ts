@@ -9,7 +9,10 @@ import { readProcessStdin, readSource, type StdinSource } from './stdin'
 export interface EventSources {
   /** The environment variables. Default: `process.env`. */
   env?: NodeJS.ProcessEnv | undefined
-  /** Replaces the stdin of the process: the whole input, or a stream of its parts. Default: file descriptor 0. */
+  /**
+   * The whole input, or a stream of its parts. Default: the stdin of the process if an agent has started it, that is,
+   * if `process.env.SERF_EVENT` is set. Otherwise, as in a test, the input is empty.
+   */
   stdin?: StdinSource | undefined
   /** Receives the answer. Default: file descriptor 1. */
   stdout?: NodeJS.WritableStream | undefined
@@ -34,7 +37,9 @@ export function events(sources: EventSources = {}): Observable<ScriptEvent> {
     () =>
       (event ??= readEvent({
         env,
-        readStdin: stdin === undefined ? readProcessStdin : () => readSource(stdin),
+        // A test runner keeps its stdin open, so reading it would block the test for ever.
+        readStdin: () =>
+          stdin === undefined && process.env['SERF_EVENT'] ? readProcessStdin() : readSource(stdin ?? ''),
         answer: stdout ? answerOnce((bytes) => writeStream(stdout, bytes)) : answerAgent,
       })),
   )

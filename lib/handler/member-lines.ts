@@ -10,9 +10,12 @@ import type { ScriptMember } from './script-event'
  */
 export function parseMemberLines(stdin: Buffer): ScriptMember[] {
   // A line that is not UTF-8 must not change how the others are decoded. So split the bytes first, as Latin-1.
-  const lines = stdin.toString('latin1').split('\n')
-  if (lines.at(-1) === '') lines.pop()
-  return lines.map((line) => parseLine(exactText(Buffer.from(line, 'latin1'))))
+  const text = stdin.toString('latin1')
+  // An agent writes no byte order mark, CR LF or empty line, but the fixture of a test may have them.
+  const lines = text.replace(/^\xef\xbb\xbf/, '').split(/\r?\n/)
+  return lines
+    .filter((line) => /[^ ]/.test(line))
+    .map((line) => parseLine(exactText(Buffer.from(line, 'latin1'))))
 }
 
 function parseLine(raw: string): ScriptMember {

@@ -139,11 +139,22 @@ describe('the members of an event', () => {
   })
 
   it.each([
-    ['a line with too few fields', 'a\t::1\tweb\nb\t::1\tweb\t\n', 'a\\t::1\\tweb'],
-    ['an empty line', 'a\t::1\t\t\n\nb\t::1\t\t\n', ''],
-  ])('are an error that shows the line, for %s', async (_name, text, line) => {
-    const message = expect.stringContaining(`not "${line}"`)
-    await expect(membersOf(text)).rejects.toMatchObject({ code: 'INVALID_MEMBER', message })
+    ['CR LF', 'a\t::1\tweb\trole=web\r\nb\t::1\t\t\r\n'],
+    ['empty lines', '\na\t::1\tweb\trole=web\n\nb\t::1\t\t\n\n  '],
+    ['a byte order mark', '\ufeffa\t::1\tweb\trole=web\nb\t::1\t\t'],
+  ])('are the same in a fixture with %s', async (_name, text) => {
+    expect(await membersOf(text)).toEqual([
+      { name: 'a', addr: '::1', role: 'web', tags: { role: 'web' }, raw: 'a\t::1\tweb\trole=web' },
+      { name: 'b', addr: '::1', role: '', tags: {}, raw: 'b\t::1\t\t' },
+    ])
+  })
+
+  it('are an error that shows a line with too few fields', async () => {
+    const message = expect.stringContaining('not "a\\t::1\\tweb"')
+    await expect(membersOf('a\t::1\tweb\nb\t::1\tweb\t\n')).rejects.toMatchObject({
+      code: 'INVALID_MEMBER',
+      message,
+    })
   })
 
   it.each<[string, string, Record<string, string>]>([

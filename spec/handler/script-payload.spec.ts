@@ -19,6 +19,23 @@ it.each<[string, string | Uint8Array]>([
   expect(stdout.equals(Buffer.from(`<${Buffer.from(input).toString('hex')}>`))).toBe(true)
 })
 
+it('a payload arrives late and in pieces in a script that imports node:process', async () => {
+  const { status, stdout } = await runScript(script('imports-process.mjs'), {
+    env: user,
+    feed: (stdin, { stderr }) => {
+      stdin.write('early ')
+      stderr.once('data', () => stdin.end('late\n'))
+    },
+  })
+  expect([status, String(stdout)]).toEqual([0, 'early late'])
+})
+
+it('events({ env }) reads the stdin of the process only if an agent has started it', async () => {
+  const inTest = await runScript(script('own-variables.mjs'), { feed: () => undefined })
+  const inHandler = await runScript(script('own-variables.mjs'), { env: user, input: 'v1\n' })
+  expect([inTest, inHandler].map(({ stdout }) => String(stdout))).toEqual(['<>', '<v1>'])
+})
+
 it('a payload is empty if stdin is /dev/null, a terminal or closed', async () => {
   const runs = (['ignore', openSync('/dev/ptmx', 'r+')] as const).map((stdin) =>
     runScript(script('payload.mjs'), { env: user, stdio: [stdin, 'pipe', 'pipe'] }),
