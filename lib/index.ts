@@ -43,7 +43,7 @@ export type {
   SerfEvent,
   UserEvent,
 } from './events/event'
-export type { NameMatcher } from './events/filters'
+export type { MoreNames, NameMatcher } from './events/filters'
 export type { Answerable, AnswerableOf, Instead, NoQuery, Projected, RespondOptions } from './events/respond'
 export type { Member, MemberStatus } from './members/member'
 export type { MemberCriteria } from './members/member-criteria'

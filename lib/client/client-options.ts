@@ -88,7 +88,7 @@ export interface ResolvedClientOptions {
 
 export function resolveClientOptions(given: ClientOptions, env = process.env): ResolvedClientOptions {
   const options = withDefaults(given, CLIENT_DEFAULTS, 'the options of createClient')
-  const reconnect = options.reconnect || { maxRetries: 0 }
+  const reconnect = options.reconnect === false ? { maxRetries: 0 } : options.reconnect
   const { initialDelay, maxDelay, maxRetries } = withDefaults(
     reconnect,
     RECONNECT_DEFAULTS,

@@ -3,6 +3,7 @@ import { EMPTY, firstValueFrom, type Observable, of, retry, Subject, takeUntil, 
 import { inSubscriberContext } from '../support/async-context'
 import { type Clock, systemClock } from '../support/clock'
 import { Commands } from '../commands/commands'
+import { guardCommands, warningOfCallback } from '../commands/mistakes'
 import { type SerfError, TimeoutError } from '../errors'
 import type { Member } from '../members/member'
 import type { Call, Steps } from '../protocol/call'
@@ -129,6 +130,10 @@ export class Client extends Commands {
     )
     this.status$ = inSubscriberContext(status$)
     this.draining$ = inSubscriberContext(draining$)
+
+    const signatures = { membership: 'options', nearest: 'options', self: '', drain: 'options' }
+    guardCommands<Client>(this, { ...signatures, keepTags: 'tags, options', tags: 'set, remove', leave: '' })
+    this.close = warningOfCallback(this.close)
 
     const gaps = new Subject<Gap>()
     this.gaps$ = inSubscriberContext(gaps)
@@ -307,6 +312,9 @@ export class Client extends Commands {
  * const client = createClient({ authKey: 'secret' })
  * client.stream('user:deploy').subscribe((event) => console.log(event.text))
  */
-export function createClient(options?: ClientOptions): Client {
+export function createClient(options?: ClientOptions): Client
+export function createClient(options?: ClientOptions, callback?: unknown): Client {
+  if (typeof callback === 'function')
+    throw new TypeError('createClient takes no callback: use the client at once, and it connects by itself')
   return new Client(options)
 }

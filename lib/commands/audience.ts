@@ -5,9 +5,21 @@ import type { Run } from '../protocol/call'
 import { membersCall, membersFilteredCall } from '../protocol/calls/members'
 import type { QueryOptions } from '../protocol/calls/queries'
 import { anywherePattern } from '../protocol/patterns'
+import { checkExactName, shown } from '../support/arguments'
 
 /** Whether a query asks no node. It must not be sent, because an agent takes an empty list to mean all nodes. */
 export const asksNobody = ({ filterNodes }: QueryOptions): boolean => filterNodes?.length === 0
+
+/** Refuses wildcards as a shell has them, with which a query would silently ask nobody. */
+export function refuseWildcards({ filterNodes = [], filterTags = {} }: QueryOptions): void {
+  for (const name of filterNodes)
+    checkExactName(name, 'filterNodes', 'List the nodes, or select them with filterTags')
+  for (const [tag, pattern] of Object.entries<string | undefined>(filterTags))
+    if (pattern?.startsWith('*'))
+      throw new TypeError(
+        `the pattern of ${shown(tag)} in filterTags is a regular expression: write .* and not *`,
+      )
+}
 
 /** For the steps before a query: if one of them fails, the query has not been sent. */
 export const beforeQuery = <T>(step$: Observable<T>): Observable<T> => step$.pipe(tap({ error: markUnsent }))

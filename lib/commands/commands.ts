@@ -20,14 +20,37 @@ import {
   type MemberFilter,
   membersCall,
   membersFilteredCall,
-  refuseFilter,
 } from '../protocol/calls/members'
 import type { QueryAck, QueryOptions, QueryResponse } from '../protocol/calls/queries'
 import { tagsCall } from '../protocol/calls/tags'
+import { withoutIndex } from '../support/arguments'
 import { askOf, type AskOptions } from './ask'
+import { guardCommands, type Signatures } from './mistakes'
 import { progressOf, type QueryProgress } from './progress'
 import { queryOf } from './query'
 import { type Reachability, reachabilityOf, type ReachabilityOptions } from './reachability'
+
+const SIGNATURES: Signatures<Commands> = {
+  event: 'name, payload, options',
+  forceLeave: 'node, options',
+  join: 'addresses, options',
+  members: '',
+  membersFiltered: 'filter',
+  tags: 'set, remove',
+  leave: '',
+  installKey: 'key',
+  useKey: 'key',
+  removeKey: 'key',
+  listKeys: '',
+  stats: '',
+  getCoordinate: 'node',
+  stream: '...filters',
+  monitor: 'level',
+  query: 'name, payload, options',
+  ask: 'node, name, payload, options',
+  queryProgress: 'name, payload, options',
+  reachability: 'options',
+}
 
 /**
  * The commands of Serf, shared by `Connection` and `Client`.
@@ -41,10 +64,17 @@ import { type Reachability, reachabilityOf, type ReachabilityOptions } from './r
  * made or is lost, `TimeoutError` when no reply arrives in time, and `ProtocolError` when the reply is not valid.
  * Invalid arguments throw a `TypeError` or `RangeError` at the call.
  *
+ * A command is not a promise. To await it, write `await firstValueFrom(client.members())`.
+ *
  * All methods are bound: `const { members, query } = client` works.
  * Source: serf 0.9.4, cmd/serf/command/agent/ipc.go.
  */
 export abstract class Commands {
+  /** @internal */
+  constructor() {
+    guardCommands<Commands>(this, SIGNATURES)
+  }
+
   /** Carries out a command that is a single call. Cold. @internal */
   protected abstract run<T>(call: Call<T>): Observable<T>
 
@@ -100,10 +130,7 @@ export abstract class Commands {
    * @example
    * members().subscribe((list) => console.table(list))
    */
-  readonly members: () => Observable<Member[]> = (...given: unknown[]) => {
-    refuseFilter(given)
-    return this.run(membersCall())
-  }
+  readonly members = (): Observable<Member[]> => this.run(membersCall())
 
   /**
    * The members whose name, status and tags match. Cold; emits one list. If a pattern is invalid, the agent closes the
@@ -189,13 +216,16 @@ export abstract class Commands {
    * Every version of Serf has this fault: an agent can crash when a stream ends while one of the agent's scripts
    * handles an event of that stream. A stream also ends with its connection. So keep a stream for as long as the
    * program runs, and select only the events that you need.
-   * @param filter A type, a name (`user:deploy`, `query:upcase`), or an array of these. Default: `*`, all events.
-   * @throws TypeError for an empty array, and for a filter with a comma, because commas separate filters.
+   * @param filter A type, a name (`user:deploy`, `query:upcase`), or several of these, as arguments or in an array.
+   *   Default: `*`, all events.
+   * @throws TypeError for an empty array, and for a name with a comma or a `*`. Serf has no wildcards in names.
    * @example
    * stream('user:deploy').pipe(takeUntil(timer(60_000))).subscribe((event) => console.log(event.text))
    */
-  readonly stream: StreamCommand = <F extends EventFilter>(filter: F | readonly F[] = '*' as F) =>
-    this.run(streamCall<F>(filter))
+  readonly stream: StreamCommand = <F extends EventFilter>(...given: (F | readonly F[] | undefined)[]) => {
+    const [first = '*' as F, ...more] = withoutIndex(given)
+    return this.run(streamCall<F>([first, ...more].flat() as F[]))
+  }
 
   /**
    * Emits the agent's log line by line: first up to 512 old lines, then new lines. Cold. Does not complete until the
@@ -279,6 +309,7 @@ export abstract class Commands {
 /** The type of `stream`. The filter decides the type of the events. Without a filter, events can be of any type. */
 export interface StreamCommand {
   <F extends EventFilter>(filter: F | readonly F[]): Observable<EventOf<F>>
+  <F extends EventFilter>(first: F, second: F, ...more: F[]): Observable<EventOf<F>>
   (filter?: EventFilter | readonly EventFilter[]): Observable<SerfEvent>
 }
 

@@ -2,9 +2,13 @@ import { map, type Observable, type ObservableInput, tap } from 'rxjs'
 import { markUnsent } from '../errors'
 import { checkOptions, shown } from '../support/arguments'
 import { inSubscriberContext } from '../support/async-context'
+import { Command } from '../support/command'
+import { returnedObservable } from '../support/returned'
 import { Connection } from './connection'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
 import { closingAfter, openChannel } from './open-channel'
+
+type Use = (connection: Connection) => unknown
 
 /**
  * Opens a connection, does the handshake, and sends the RPC auth key if there is one. Emits the ready connection and
@@ -20,6 +24,13 @@ import { closingAfter, openChannel } from './open-channel'
  * )
  */
 export function connect(options?: ConnectionOptions): Observable<Connection>
+/** Like `connect(use)`, for an async function that returns an Observable. It emits the values of that Observable. */
+export function connect<T>(use: (connection: Connection) => PromiseLike<Observable<T>>): Observable<T>
+/** Like `connect(options, use)`, for an async function that returns an Observable. */
+export function connect<T>(
+  options: ConnectionOptions,
+  use: (connection: Connection) => PromiseLike<Observable<T>>,
+): Observable<T>
 /**
  * Opens a connection to the default agent, and emits the values of the Observable or promise that `use` returns. Closes
  * the connection when these values end or you unsubscribe. Cold: each subscription opens a connection. Passes on the
@@ -40,10 +51,7 @@ export function connect<T>(
   options: ConnectionOptions,
   use: (connection: Connection) => ObservableInput<T>,
 ): Observable<T>
-export function connect<T>(
-  first: ConnectionOptions | ((connection: Connection) => ObservableInput<T>) = {},
-  second?: (connection: Connection) => ObservableInput<T>,
-): Observable<Connection | T> {
+export function connect(first: ConnectionOptions | Use = {}, second?: Use): Observable<unknown> {
   if (typeof first === 'function' && typeof second === 'object')
     throw new TypeError('the options of connect come first: connect(options, use)')
   const [options, use] = typeof first === 'function' ? [{}, first] : [first, second]
@@ -56,5 +64,18 @@ export function connect<T>(
   const connection$ = inSubscriberContext(openChannel(resolved)).pipe(
     map((channel) => new Connection(channel)),
   )
-  return use ? connection$.pipe(tap({ error: markUnsent }), closingAfter(use)) : connection$
+  if (!use) return Command.of('connect', connection$)
+  const values$ = connection$.pipe(
+    tap({ error: markUnsent }),
+    closingAfter((connection: Connection) => valuesOf(use(connection))),
+  )
+  return Command.of('connect', values$)
+}
+
+function valuesOf(result: unknown): ObservableInput<unknown> {
+  if (result === undefined)
+    throw new TypeError(
+      'the function of connect must return an Observable or a promise, at whose end the connection is closed',
+    )
+  return returnedObservable(result) ?? (result as ObservableInput<unknown>)
 }

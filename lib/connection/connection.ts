@@ -10,6 +10,7 @@ import { rawCall } from '../protocol/calls/raw'
 import type { Frame } from '../protocol/frame'
 import { Channel } from './channel'
 import { Commands } from '../commands/commands'
+import { guardCommands, warningOfCallback } from '../commands/mistakes'
 import { nameInErrors, errorForCommand } from './connection-errors'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
 
@@ -37,6 +38,13 @@ export class Connection extends Commands {
       from instanceof Channel
         ? from
         : new Channel(resolveOptions(checkOptions(from, CONNECTION_DEFAULTS, 'the options of Connection')))
+    guardCommands<Connection>(this, {
+      handshake: '',
+      auth: 'key',
+      respond: 'id, payload',
+      request: 'command, body',
+    })
+    this.close = warningOfCallback(this.close)
   }
 
   get host(): string {

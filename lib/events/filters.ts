@@ -1,6 +1,6 @@
 /** The operators that pass on some events and drop the others. */
 import { filter, type OperatorFunction } from 'rxjs'
-import { checkOneOf, textMatcher } from '../support/arguments'
+import { checkExactName, checkOneOf, textMatcher, withoutIndex } from '../support/arguments'
 import {
   type CommonEvent,
   EVENT_TYPES,
@@ -38,29 +38,32 @@ export function ofMember<
 }
 
 /**
- * Passes on the user events with this name. Works with events of streams and of scripts. Stateless, even with the flags
+ * Passes on the user events with one of these names. Works with events of streams and of scripts. Stateless, even with the flags
  * `g` and `y` of a RegExp; completes, errors and unsubscribes with its source.
  * @param name The exact name, a RegExp that matches anywhere in the name, or a function that returns whether a name
  *   matches. Default: every user event.
- * @throws TypeError at the call if `name` is none of these.
+ * @param more Further names or RegExps.
+ * @throws TypeError at the call for anything else, and for a name with a `*`, which is no wildcard.
  * @example
  * events$.pipe(ofUser('deploy')).subscribe((event) => deploy(event.text))
  */
 export function ofUser<E extends { type: string; name?: string } = CommonEvent>(
   name?: NameMatcher,
+  ...more: MoreNames
 ): OperatorFunction<E, EventOfType<E, 'user'>> {
-  return filterByName('ofUser', 'user', name)
+  return filterByName('ofUser', 'user', [name, ...more])
 }
 
 /**
- * Passes on the queries with this name. Otherwise like {@link ofUser}.
+ * Passes on the queries with one of these names. Otherwise like {@link ofUser}.
  * @example
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()
  */
 export function ofQuery<E extends { type: string; name?: string } = CommonEvent>(
   name?: NameMatcher,
+  ...more: MoreNames
 ): OperatorFunction<E, EventOfType<E, 'query'>> {
-  return filterByName('ofQuery', 'query', name)
+  return filterByName('ofQuery', 'query', [name, ...more])
 }
 
 /**
@@ -68,6 +71,9 @@ export function ofQuery<E extends { type: string; name?: string } = CommonEvent>
  * the names for which it returns true.
  */
 export type NameMatcher = string | RegExp | ((name: string) => boolean)
+
+/** Further names, or the index and the list that `names.map(ofUser)` passes, which are ignored. */
+export type MoreNames = (string | RegExp)[] | [index: number, list?: readonly unknown[]]
 
 function filterByType<E extends { type: string }, T extends string>(
   operator: string,
@@ -81,8 +87,21 @@ function filterByType<E extends { type: string }, T extends string>(
 function filterByName<E extends { type: string; name?: string }, T extends string>(
   operator: string,
   type: T,
-  name: NameMatcher = () => true,
+  given: readonly unknown[],
 ): OperatorFunction<E, EventOfType<E, T>> {
-  const matches = typeof name === 'function' ? name : textMatcher(name, `${operator}: the name`)
+  const matches = nameTest(operator, withoutIndex(given) as (NameMatcher | undefined)[])
   return filter((event: E): event is EventOfType<E, T> => event.type === type && matches(event.name ?? ''))
+}
+
+function nameTest(operator: string, names: readonly (NameMatcher | undefined)[]): (name: string) => boolean {
+  const [first = () => true] = names
+  if (typeof first === 'function' && names.length <= 1) return first
+  const tests = names.map((name) => {
+    if (typeof name === 'function')
+      throw new TypeError(`${operator} takes no callback: write .pipe(${operator}(name)).subscribe(callback)`)
+    if (typeof name === 'string')
+      checkExactName(name, operator, `Write a RegExp, as in ${operator}(/^deploy-/)`)
+    return textMatcher(name as string | RegExp, `${operator}: the name`)
+  })
+  return (name) => tests.some((test) => test(name))
 }

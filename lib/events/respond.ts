@@ -7,15 +7,16 @@ import {
   ignoreElements,
   mergeMap,
   type MonoTypeOperatorFunction,
-  Observable,
+  type Observable,
   type ObservableInput,
-  type Subscribable,
   take,
 } from 'rxjs'
 import { checkOptions, isBytes, isPlainObject, shown } from '../support/arguments'
 import type { SerfError } from '../errors'
 import { isPayload, type Payload } from '../payload'
 import { codeOf } from '../support/system-error'
+import { returnedObservable } from '../support/returned'
+import { isQueryScript, warnOnce } from '../support/warning'
 import { ANSWER, type SendAnswer } from './event'
 
 /** An event that can be answered: a query from a stream or a script. */
@@ -25,9 +26,14 @@ export interface Answerable {
 
 /**
  * What the `project` of {@link respond} may return: a payload or nothing, directly or from a promise, an Observable or
- * another input of rxjs. `NoAnswer` is the type of a result that means no answer.
+ * another input of RxJS. A promise may also resolve with an Observable. `NoAnswer` is the type of a result that means no
+ * answer.
  */
-export type Projected<NoAnswer = void> = Payload | NoAnswer | ObservableInput<Payload | NoAnswer>
+export type Projected<NoAnswer = void> =
+  | Payload
+  | NoAnswer
+  | ObservableInput<Payload | NoAnswer>
+  | PromiseLike<Payload | NoAnswer | Observable<Payload | NoAnswer>>
 
 /** What `onError` may return: another answer to send, or a value of the type `NoAnswer` to send nothing. */
 export type Instead<NoAnswer = void> = Payload | NoAnswer
@@ -141,16 +147,25 @@ function isNoFailure(error: unknown): boolean {
   return reason === 'ALREADY_ANSWERED' || [codeOf(error), codeOf(cause)].includes('CLOSED')
 }
 
-/**
- * Converts the result of `project` for rxjs, which would emit each character of a string, and may not recognise an
- * Observable of another copy of rxjs.
- */
+/** Converts the result of `project` for RxJS, which would emit each character of a string. */
 function inputOf(given: unknown): ObservableInput<unknown> {
   if (typeof given !== 'object' || given === null || isBytes(given)) return [given]
-  if ('subscribe' in given)
-    return new Observable((subscriber) => (given as Subscribable<unknown>).subscribe(subscriber))
-  return isPlainObject(given) ? [given] : (given as ObservableInput<unknown>)
+  const observable = returnedObservable(given)
+  if (observable) return observable
+  if (isPlainObject(given)) return [given]
+  // The warning would become a part of a script's answer.
+  if (hasSeveralParts(given) && !isQueryScript())
+    warnOnce(
+      'respond sends only the first value of a list or a stream. Return one string, such as JSON.stringify(list), ' +
+        'or text(stream) with text from node:stream/consumers.',
+    )
+  return given as ObservableInput<unknown>
 }
+
+const hasSeveralParts = (given: object): boolean =>
+  Array.isArray(given)
+    ? given.length > 1
+    : 'pipe' in given || 'getReader' in given || ('size' in given && Number(given.size) > 1)
 
 /** Ignores a result of `onError` that is no payload: `(error) => log.error(error)` may return anything. */
 const payloadIn = (given: unknown): Payload | undefined => (isPayload(given) ? given : undefined)

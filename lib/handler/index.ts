@@ -17,7 +17,7 @@ export type {
   EventOfType,
   MemberEventType,
 } from '../events/event'
-export type { NameMatcher } from '../events/filters'
+export type { MoreNames, NameMatcher } from '../events/filters'
 export type { Answerable, AnswerableOf, Instead, NoQuery, Projected, RespondOptions } from '../events/respond'
 export type { ErrorReason } from '../errors'
 export type { Payload } from '../payload'

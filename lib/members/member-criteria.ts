@@ -1,4 +1,12 @@
-import { checkOneOf, checkOptions, isPattern, isPlainObject, shown, textMatcher } from '../support/arguments'
+import {
+  checkExactName,
+  checkOneOf,
+  checkOptions,
+  isPattern,
+  isPlainObject,
+  shown,
+  textMatcher,
+} from '../support/arguments'
 import { type Member, MEMBER_STATUSES, type MemberStatus } from './member'
 
 /**
@@ -27,6 +35,8 @@ export function memberTest<M extends Member>(
   const { name, status, tags = {} } = checkOptions(criteria, known, 'the criteria of filterMembers')
   const tests = tagTests(tags)
   if (name !== undefined) {
+    if (typeof name === 'string')
+      checkExactName(name, 'filterMembers', 'Write a RegExp, as in { name: /^web-/ }')
     const matches = textMatcher(name, 'filterMembers: the name')
     tests.push((member) => matches(member.name))
   }

@@ -20,3 +20,16 @@ export const namePattern = (name: string): string => name.replace(/[^\w-]/gu, '.
  * UTF-8. RE2 does not accept such bytes.
  */
 export const mayBeInvalid = (pattern: string): boolean => /[\\[\](){}*+?\u{10fe80}-\u{10feff}]/u.test(pattern)
+
+/** `false` only if the pattern certainly does not match the whole text. JavaScript reads some RE2 differently. */
+export function mayMatch(pattern: string, text: string): boolean {
+  if (/\\|\[:|\[\^?\]/.test(pattern)) return true
+  try {
+    return new RegExp(`^${wholePattern(pattern)}$`).test(text)
+  } catch {
+    return true
+  }
+}
+
+/** Whether a pattern seems to be meant as a shell would read it: `web-*`. */
+export const looksLikeGlob = (pattern: string): boolean => /^[\w.-]*[\w-]\*$/.test(pattern)

@@ -3,6 +3,7 @@
  * out of range. `what` names the argument in the message.
  */
 import { types } from 'node:util'
+import type { Subscribable } from 'rxjs'
 
 /** The longest time that a Node timer can hold, in ms. */
 export const MAX_TIMEOUT = 2 ** 31 - 1
@@ -20,14 +21,30 @@ export function checkOptions<T extends object>(
   known: Readonly<Record<keyof T, unknown>>,
   what: string,
 ): T {
-  // Without this check, an array, a Map or a Promise would pass as an object without options.
-  if (typeof given !== 'object' || (given as unknown) === null || Symbol.iterator in given || 'then' in given)
-    throw new TypeError(`${what} must be an object, not ${shown(given)}`)
+  if (!canBeOptions(given)) {
+    const example = `{ ${Object.keys(known).join(', ')} }`
+    throw new TypeError(`${what} must be an object, not ${shown(given)}: write ${example}`)
+  }
   const names = isPlainObject(given) ? Object.keys(given) : []
   const unknown = names.find((name) => !Object.hasOwn(known, name))
   if (unknown === undefined) return given
   throw new TypeError(`${what}: there is no ${shown(unknown)}; valid: ${Object.keys(known).join(', ')}`)
 }
+
+/** Without this check, an array, a RegExp, a Promise or an Observable would pass as an object without options. */
+function canBeOptions(given: unknown): boolean {
+  if (isPlainObject(given)) return true
+  if (Object.prototype.toString.call(given) !== '[object Object]') return false
+  return !isSubscribable(given) && !(Symbol.iterator in Object(given)) && !('then' in Object(given))
+}
+
+/** Also recognises an Observable of another copy of RxJS, or of another library. */
+export const isSubscribable = (value: unknown): value is Subscribable<unknown> =>
+  typeof (value as Partial<Subscribable<unknown>> | null | undefined)?.subscribe === 'function'
+
+/** The arguments of a function that takes several names, without the index that `names.map(function)` adds. */
+export const withoutIndex = <T>(given: readonly T[]): readonly T[] =>
+  given.filter((each, index) => index === 0 || (typeof given[1] !== 'number' && each !== undefined))
 
 /** @param defaults An entry for each option that exists: `undefined` if it has no default. */
 export function withDefaults<T extends object, const D extends { readonly [K in keyof Required<T>]: T[K] }>(
@@ -51,6 +68,8 @@ export function shown(value: unknown): string {
   if (Array.isArray(value)) return 'an array'
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
+  if (isSubscribable(value)) return 'an Observable'
+  if (isPattern(value)) return 'a RegExp'
   return isPlainObject(value) ? 'an object' : Object.prototype.toString.call(value)
 }
 
@@ -64,6 +83,16 @@ export function checkNonEmpty(value: unknown, what: string): string {
   const checked = checkString(value, what)
   if (checked === '') throw new TypeError(`${what} must not be empty`)
   return checked
+}
+
+/**
+ * Refuses `web-*` where names are compared exactly, because it would never match. Among other unusual characters, a
+ * `*` counts as a part of the name.
+ * @param instead What to write.
+ */
+export function checkExactName(name: string, what: string, instead: string): string {
+  if (!name.includes('*') || /[^\w\s.:/*-]/.test(name)) return name
+  throw new TypeError(`${what} compares names exactly, so the * in ${shown(name)} is no wildcard. ${instead}`)
 }
 
 export function checkOneOf<T extends string>(value: T, words: readonly T[], what: string): T {

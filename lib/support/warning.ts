@@ -10,3 +10,12 @@ export function warnOnce(message: string): void {
   if (!printed.has(message)) warn(message)
   printed.add(message)
 }
+
+/** Like `warnOnce`, for a listener of `exit`. `emitWarning` would wait for a next tick, which never comes. */
+export function warnAtExit(message: string): void {
+  if (!printed.has(message)) process.emit('warning', Object.assign(new Error(message), { name: TYPE }))
+  printed.add(message)
+}
+
+/** Whether an agent has started this process for a query. It then sends stderr as a part of the answer. */
+export const isQueryScript = (): boolean => process.env['SERF_EVENT'] === 'query'

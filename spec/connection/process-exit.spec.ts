@@ -30,6 +30,7 @@ describe('a process with a connection ends by itself', () => {
       { env: { SCENE: scene, PORT: `${agent.port}` } },
       50_000,
     )
-    expect({ status, stdout: stdout.toString(), stderr }).toEqual({ status: 0, stdout: seen, stderr: '' })
+    expect({ status, stdout: stdout.toString() }).toEqual({ status: 0, stdout: seen })
+    expect(stderr).toMatch(scene === 'cold' ? /nobody has subscribed/ : /^$/)
   })
 })

@@ -68,8 +68,6 @@ describe('the types of a connection', () => {
     const count = compiled(
       // @ts-expect-error There is no such type of event.
       () => connection.stream('member-joined'),
-      // @ts-expect-error Several filters are a list.
-      () => connection.stream('user', 'query'),
       // @ts-expect-error There is no such level.
       () => connection.monitor('error'),
       // @ts-expect-error A payload is text or bytes.
@@ -89,6 +87,6 @@ describe('the types of a connection', () => {
       // @ts-expect-error A code is one of those that are known.
       () => new RpcError('no', { code: 'NO', command: 'join', seq: 1 }),
     )
-    expect(count).toBe(11)
+    expect(count).toBe(10)
   })
 })

@@ -53,7 +53,7 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
     { filter: ['query:wanted', 'user:wanted'], expected: ['query wanted', 'user wanted'] },
     { filter: ['user', 'query:wanted'], expected: ['user unasked', 'query wanted', 'user wanted'] },
     { filter: ['member-failed', 'user:wanted'], expected: ['user wanted'] },
-    { filter: ['user:*', 'user:want', 'user:wanted'], expected: ['user wanted'] },
+    { filter: ['user:want', 'user:wanted'], expected: ['user wanted'] },
     { filter: ['user:wanted', 'user:wanted'], expected: ['user wanted'] },
     { filter: ['query: wanted', 'user:wanted '], expected: ['query wanted', 'user wanted'] },
   ])('delivers what $filter selects', async ({ filter, expected }) => {
@@ -65,15 +65,18 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
     expect(titles(stream)).toEqual(expected)
   })
 
-  it.each(oddNames.filter((name) => !name.includes(',')))('can be of the name %j alone', async (name) => {
-    using stream = await listening(connection, connection.stream(`user:${name}`))
+  it.each(oddNames.filter((name) => !name.includes(',') && name !== '*'))(
+    'can be of the name %j alone',
+    async (name) => {
+      using stream = await listening(connection, connection.stream(`user:${name}`))
 
-    await valueOf(other.event('another', '', { coalesce: false }))
-    await valueOf(other.event(name, '', { coalesce: false }))
+      await valueOf(other.event('another', '', { coalesce: false }))
+      await valueOf(other.event(name, '', { coalesce: false }))
 
-    await stream.find('the event')
-    expect(titles(stream)).toEqual([`user ${name}`])
-  })
+      await stream.find('the event')
+      expect(titles(stream)).toEqual([`user ${name}`])
+    },
+  )
 
   it('delivers user events and queries with all their fields', async () => {
     using stream = await listening(connection, connection.stream(['user', 'query']))

@@ -118,8 +118,11 @@ describe('filterMembers', () => {
     [{ tags: ['role'] }, 'filterMembers: tags must be a plain object, not an array'],
     [{ tags: new Map([['role', 'web']]) }, 'filterMembers: tags must be a plain object, not [object Map]'],
     [{ tags: null }, 'filterMembers: tags must be a plain object, not null'],
-    [undefined, 'the criteria of filterMembers must be an object, not undefined'],
-    ['web', 'the criteria of filterMembers must be an object, not "web"'],
+    [
+      undefined,
+      'the criteria of filterMembers must be an object, not undefined: write { name, status, tags }',
+    ],
+    ['web', 'the criteria of filterMembers must be an object, not "web": write { name, status, tags }'],
     [/web/, 'filterMembers: say what is to match, as in { name: /web/ }'],
   ])('refuses %j at the call', (criteria, message) => {
     expect(thrown(() => filterMembers(criteria as MemberCriteria))).toEqual(new TypeError(message))

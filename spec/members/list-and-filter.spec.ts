@@ -63,7 +63,6 @@ describe.each(agentKinds)('members, on $kind', ({ startCluster }) => {
       { filter: { name: 'eb-1|web-2' }, found: ['web-2'] },
       { filter: { name: '1|db.*' }, found: ['db 3, ünï'] },
       { filter: { status: 'alive' }, found: ['db 3, ünï', 'web-1', 'web-2'] },
-      { filter: { status: 'ALIVE' }, found: [] },
       { filter: { status: 'failed|left' }, found: [] },
       { filter: { status: '(?i)ALIVE' }, found: ['db 3, ünï', 'web-1', 'web-2'] },
       { filter: { tags: { role: 'web' } }, found: ['web-1', 'web-2'] },
@@ -115,9 +114,7 @@ describe.each(agentKinds)('members, on $kind', ({ startCluster }) => {
 it('members refuses a filter, which is meant for membersFiltered', () => {
   const members = new Connection({ authKey: '' }).members as (...given: unknown[]) => unknown
   for (const filter of [{ status: 'alive' }, { tags: { role: 'web' } }, { name: 'a', status: undefined }]) {
-    expect(() => members(filter)).toThrow(
-      new TypeError('members takes no filter: use membersFiltered instead'),
-    )
+    expect(() => members(filter)).toThrow(/^members takes no arguments.* membersFiltered/)
   }
 })
 

@@ -23,15 +23,23 @@ export class Dispatcher {
       return undefined
     })
 
-  /** Runs a command that consists of several calls. They share one `timeout`, and a drain waits for all of them. */
+  /**
+   * Runs a command that consists of several calls, and makes a drain wait for all of them. Each has its own `timeout`.
+   * That of the first counts from the subscription, because `tags` may have to wait for its turn.
+   */
   runSteps<T>(command: string, steps: Steps<T>): Observable<T> {
     const { clock, users } = this.parts
     return defer(() => {
       const refusal = this.lifecycle.refusalOf({ endless: false })
       if (refusal)
         return inSubscriberContext(throwError(() => errorForCommand(command, refusal, { sent: false })))
-      const since = clock.now()
-      const run: Run = (call) => traced(call, this.address, (observer) => this.begin(call, observer, since))
+      let subscribedAt: number | undefined = clock.now()
+      const run: Run = (call) =>
+        traced(call, this.address, (observer) => {
+          const since = subscribedAt
+          subscribedAt = undefined
+          return this.begin(call, observer, since)
+        })
       return steps(run, clock).pipe(nameInErrors(command), finalize(users.hold(command)))
     })
   }

@@ -1,6 +1,12 @@
 /** The commands `event` and `stream`. */
 import type { Observable } from 'rxjs'
-import { checkBoolean, checkNonEmpty, checkStrings, withDefaults } from '../../support/arguments'
+import {
+  checkBoolean,
+  checkExactName,
+  checkNonEmpty,
+  checkStrings,
+  withDefaults,
+} from '../../support/arguments'
 import {
   ANSWER,
   isMemberEventType,
@@ -13,6 +19,7 @@ import {
 } from '../../events/event'
 import type { Member } from '../../members/member'
 import { isText, type Payload, payloadBytes, payloadText } from '../../payload'
+import { Command } from '../../support/command'
 import type { Call, Read, Responder } from '../call'
 import { callOf } from '../commands'
 import { SKIP } from '../frame'
@@ -66,7 +73,8 @@ class Query implements QueryEvent {
     responder: Responder,
   ) {
     this.text = payloadText(payload)
-    const send = (answer?: Payload): Observable<void> => responder.respond(this, answer)
+    const send = (answer?: Payload): Observable<void> =>
+      Command.of('respond', responder.respond(this, answer)).expectSubscription()
     // `postMessage` ignores properties with a symbol as key. `hold` makes `drain()` wait for an answer.
     this[ANSWER] = Object.assign(send, { hold: () => responder.hold(this) })
   }
@@ -139,9 +147,17 @@ function filterText(filter: EventFilter | readonly EventFilter[]): string {
   const withComma = filters.find((entry) => entry.includes(','))
   if (withComma !== undefined)
     throw new TypeError(
-      `the event filter "${withComma}" has a comma: pass several filters as an array, ` +
+      `the event filter "${withComma}" has a comma: pass several filters one by one, ` +
         'and use ofUser or ofQuery for a name with a comma',
     )
+  for (const entry of filters.filter((each) => /^(user|query):/.test(each))) {
+    const [type, operator] = entry.startsWith('user') ? ['user', 'ofUser'] : ['query', 'ofQuery']
+    checkExactName(
+      entry,
+      'stream',
+      `Write stream('${type}') for all, and add .pipe(${operator}(/^name/)) for some`,
+    )
+  }
   const trimmed = filters.map((entry) => entry.replace(/^(user|query):\s*(\S.*?)\s*$/s, '$1:$2'))
   return [...new Set([...filters, ...trimmed])].join(',')
 }

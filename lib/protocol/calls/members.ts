@@ -3,15 +3,18 @@ import { refuseMissingBrackets } from '../../support/address'
 import {
   checkBoolean,
   checkDictionary,
+  checkExactName,
   checkNonEmpty,
   checkString,
   checkStrings,
+  shown,
   withDefaults,
 } from '../../support/arguments'
 import { type Member, MEMBER_STATUSES, type MemberStatus } from '../../members/member'
+import { warnOnce } from '../../support/warning'
 import type { Call } from '../call'
 import { callOf } from '../commands'
-import { mayBeInvalid, namePattern, wholePattern } from '../patterns'
+import { looksLikeGlob, mayBeInvalid, mayMatch, namePattern, wholePattern } from '../patterns'
 import { type Reader, throwMalformed } from '../reader'
 import { recordReader } from '../record'
 import { integer, listOf, mapOf, skipBytes, string } from '../values'
@@ -93,16 +96,6 @@ export interface MemberFilter {
 
 const FILTER_DEFAULTS = { tags: {}, status: '', name: '' }
 
-/**
- * Throws if `members` is called with a filter, because it would ignore the filter. Other arguments are allowed: in
- * `switchMap(client.members)`, for example, the operator passes a value and an index.
- */
-export function refuseFilter(given: readonly unknown[]): void {
-  const names = given.length === 1 ? Object.keys(Object(given[0]) as object) : []
-  if (names.length > 0 && names.every((name) => Object.hasOwn(FILTER_DEFAULTS, name)))
-    throw new TypeError('members takes no filter: use membersFiltered instead')
-}
-
 /** @param wrap Converts each pattern. `queryProgress` passes another function for its `filterTags`. */
 export function membersFilteredCall(filter: MemberFilter, wrap = wholePattern): Call<Member[]> {
   const { tags, status, name } = withDefaults(filter, FILTER_DEFAULTS, 'the filter of membersFiltered')
@@ -111,14 +104,27 @@ export function membersFilteredCall(filter: MemberFilter, wrap = wholePattern): 
   const body: { Tags?: Record<string, string>; Status?: string; Name?: string } = {}
   if (tagPatterns.length > 0)
     body.Tags = Object.fromEntries(tagPatterns.map(([tag, pattern]) => [tag, wrap(pattern)]))
-  if (checkString(status, 'the status of a filter')) body.Status = wrap(status)
+  if (checkString(status, 'the status of a filter')) body.Status = wrap(checkStatusPattern(status))
   if (checkString(name, 'the name of a filter')) body.Name = wrap(name)
+  if (wrap === wholePattern && [name, ...tagPatterns.map(([, pattern]) => pattern)].some(looksLikeGlob))
+    warnOnce(
+      'membersFiltered takes regular expressions, in which * repeats one character: write web.*, not web*.',
+    )
   return callOf('members-filtered', {
     body,
     read: readMembers,
     patternMayBeInvalid:
       mayBeInvalid(status) || mayBeInvalid(name) || tagPatterns.some(([, pattern]) => mayBeInvalid(pattern)),
   })
+}
+
+/** With a status that Serf does not have, a check for failed members would never raise its alert. */
+function checkStatusPattern(pattern: string): string {
+  if (MEMBER_STATUSES.some((status) => mayMatch(pattern, status))) return pattern
+  throw new TypeError(
+    `the status of a filter is ${shown(pattern)}, which no member can have: write one of ` +
+      `${MEMBER_STATUSES.join(', ')}, or several with | between them`,
+  )
 }
 
 /** The member of exactly this name, if there is one. */
@@ -153,7 +159,7 @@ export function forceLeaveCall(node: string, options: { prune?: boolean | undefi
   const { prune } = withDefaults(options, { prune: false }, 'the options of forceLeave')
   return callOf('force-leave', {
     body: {
-      Node: checkNonEmpty(node, 'the name of a node'),
+      Node: checkExactName(checkNonEmpty(node, 'the name of a node'), 'forceLeave', 'Call it for each node'),
       Prune: checkBoolean(prune, 'the option prune'),
     },
   })

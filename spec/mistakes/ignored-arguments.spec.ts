@@ -1,0 +1,126 @@
+import { catchError, of, Subject, switchMap, throwError, timer } from 'rxjs'
+import { type Client, Connection, createClient, ofQuery, ofUser, respond } from 'serfx'
+import { TestAgent } from 'serfx/testing'
+import { observe } from '../support/observe/recording'
+import { thrown } from '../support/observe/thrown'
+import { valueOf, valuesOf } from '../support/observe/values'
+import { recordWarnings } from '../support/observe/warnings'
+import { virtualClient } from '../support/peers/virtual-client'
+import { settle } from '../support/time/settle'
+
+/** Calls a function as somebody without a compiler may. */
+const call = (method: unknown, ...given: unknown[]): unknown =>
+  (method as (...all: unknown[]) => unknown)(...given)
+const listener = () => undefined
+
+function expectTypeError(run: () => unknown, advice: string): void {
+  const error = thrown(run)
+  expect(error).toBeInstanceOf(TypeError)
+  expect(error).toHaveProperty('message', expect.stringContaining(advice))
+}
+
+describe('an argument that would be ignored', () => {
+  const { client } = virtualClient()
+
+  it.each<[keyof Client, unknown[], string]>([
+    ['leave', ['db-1'], 'forceLeave(node)'],
+    ['leave', ['db-1', { prune: true }], 'forceLeave(node)'],
+    ['leave', [['db-1', 'db-2']], 'forceLeave(node)'],
+    ['leave', [{ node: 'db-1', prune: true }], 'forceLeave(node)'],
+    ['members', ['web-1'], 'membersFiltered('],
+    ['members', [/^web/], 'membersFiltered('],
+    ['members', [{ role: 'web' }], 'membersFiltered('],
+    ['stats', ['web-1'], 'the agent that you are connected to'],
+    ['self', ['web-1'], 'membersFiltered({ name })'],
+    ['getCoordinate', ['a', 'b'], 'write getCoordinate(node)'],
+    ['nearest', [3, { within: 5 }], 'write nearest(options)'],
+    ['installKey', ['a', 'b'], 'write installKey(key)'],
+    ['membersFiltered', [/^web/], 'not a RegExp: write { tags, status, name }'],
+    ['keepTags', [{ role: 'api' }, new Subject()], 'not an Observable: write { until }'],
+    ['query', ['load', '', { until: timer(100) }], 'not an Observable: write { responses, share, quiet }'],
+    ['query', ['load', '', new AbortController().signal], 'must be an object'],
+    ['event', ['deploy', '', { coalesce: null }], 'must be true or false, not null'],
+  ])('is a TypeError: %s %j', (method, given, advice) => {
+    expectTypeError(() => call(client[method], ...given), advice)
+  })
+
+  it.each([null, 0, ''])('is a TypeError: reconnect: %j', (reconnect) => {
+    expectTypeError(() => call(createClient, { reconnect }), 'the option reconnect must be an object')
+  })
+
+  it.each([
+    ['a client', client],
+    ['a connection', new Connection({ authKey: '' })],
+  ])('is a TypeError for a callback to any command of %s', (_, commands) => {
+    const methods = Object.entries(commands).filter(
+      ([name, value]) => typeof value === 'function' && !['close', 'lookup'].includes(name),
+    )
+    expect(methods.length).toBeGreaterThan(20)
+    for (const [name, method] of methods)
+      for (const given of [[listener], ['user', listener]])
+        expectTypeError(() => call(method, ...given), `${name} takes no callback: write ${name}(`)
+  })
+
+  it('is a TypeError for a callback to createClient, ofUser or ofQuery', () => {
+    expectTypeError(() => call(createClient, {}, listener), 'createClient takes no callback')
+    for (const operator of [ofUser, ofQuery])
+      expectTypeError(() => call(operator, 'deploy', listener), '.subscribe(callback)')
+  })
+
+  it('is a warning for a callback to close, which closes all the same', () => {
+    using warnings = recordWarnings()
+    const { client: closing, status } = virtualClient()
+    call(closing.close, listener)
+    expect(status.completed).toBe(true)
+    expect(warnings.messages).toEqual([expect.stringContaining('close() takes no callback')])
+  })
+})
+
+it('methods work as callbacks of operators, arrays and promises', async () => {
+  const { client, agent } = virtualClient()
+  expect(await valueOf(of('tick').pipe(switchMap(client.members)))).toEqual([])
+  expect(await valueOf(throwError(() => new Error('no')).pipe(catchError(client.members)))).toEqual([])
+  expect(await valueOf(client.stats()).then(client.members).then(valueOf)).toEqual([])
+  for (const stream$ of (['user:a', 'user:b'] as const).map(client.stream)) observe(stream$)
+  await settle()
+  expect(agent.asked('stream').map(({ body }) => body)).toEqual([{ Type: 'user:a' }, { Type: 'user:b' }])
+  await valueOf(of('db-1').pipe(switchMap(client.leave)))
+})
+
+it('stream, ofUser and ofQuery take several names', async () => {
+  await using agent = await TestAgent.start()
+  using client = createClient({ port: agent.port, authKey: '' })
+  const byFilter = observe(client.stream('user:a', 'user:b'))
+  const byOperator = observe(client.stream().pipe(ofUser('a', /^b$/)))
+  const queries = observe(client.stream().pipe(ofQuery('a', 'b')))
+  await valueOf(client.stats())
+  for (const name of ['c', 'a', 'b']) {
+    agent.userEvent(name, '', { coalesce: false })
+    void agent.query(name, '', { timeout: 1 })
+  }
+  for (const seen of [byFilter, byOperator, queries])
+    expect((await seen.reaches(2)).map(({ name }) => name)).toEqual(['a', 'b'])
+})
+
+describe('respond', () => {
+  async function answerOf(project: () => unknown): Promise<unknown> {
+    const send = jest.fn((_payload?: unknown) => of(undefined))
+    await valuesOf(of({ respond: send }).pipe(respond(project as () => string)))
+    return send.mock.calls[0]?.[0]
+  }
+
+  it('subscribes to an Observable that an async function returns', async () => {
+    expect(await answerOf(() => Promise.resolve(of('answer')))).toBe('answer')
+  })
+
+  it('sends the first value of a list, and warns once if there are more', async () => {
+    using warnings = recordWarnings()
+    expect(await answerOf(() => ['only'])).toBe('only')
+    process.env['SERF_EVENT'] = 'query' // A script's warning would become a part of its answer.
+    expect(await answerOf(() => ['api', 'cron'])).toBe('api')
+    delete process.env['SERF_EVENT']
+    expect(warnings.messages).toEqual([])
+    for (let round = 0; round < 2; round++) expect(await answerOf(() => ['api', 'cron'])).toBe('api')
+    expect(warnings.messages).toEqual([expect.stringContaining('JSON.stringify(list)')])
+  })
+})

@@ -1,0 +1,79 @@
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { connect } from 'serfx'
+import { TestAgent } from 'serfx/testing'
+import { observe } from '../support/observe/recording'
+import { failureOf } from '../support/observe/failure'
+import { valueOf } from '../support/observe/values'
+import { packedFolder } from '../support/run/packed'
+import { runScript } from '../support/run/run-script'
+
+/** Runs a program in a process of its own. Returns the methods that its warnings name, and the events that it sent. */
+async function run(body: string) {
+  await using agent = await TestAgent.start()
+  const requests = observe(agent.requests$)
+  const file = join(mkdtempSync(join(packedFolder(), 'mistake-')), 'program.mjs')
+  const head = `
+    import { once } from 'node:events'
+    import { concat, defer, firstValueFrom, lastValueFrom, map, mergeAll, timer } from 'rxjs'
+    import { connect, createClient, respond } from 'serfx'
+    const client = createClient()`
+  writeFileSync(file, `${head}\n${body}`)
+  const { status, stderr } = await runScript(file, { env: { SERF_RPC_ADDR: `${agent.host}:${agent.port}` } })
+  expect(stderr).not.toContain('Error')
+  const warned = Array.from(stderr.matchAll(/SerfxWarning: (\w+)\(\) .*firstValueFrom/g), ([, name]) => name)
+  return { status, warned, events: requests.values.filter(({ command }) => command === 'event').length }
+}
+
+it.concurrent.each([
+  [
+    'is awaited',
+    "await client.event('a'); await client.event('b'); await client.drain()",
+    ['event', 'drain'],
+  ],
+  ['is awaited before process.exit', "await client.event('a'); process.exit(0)", ['event']],
+  [
+    'is awaited after a pipe',
+    'await client.members().pipe(map(String)); await firstValueFrom(client.stats())',
+    ['members'],
+  ],
+  ['is only called', "await firstValueFrom(client.stats()); client.event('a')", ['event']],
+  ['is all that a program has', "client.stream('query').pipe(respond(() => 'pong'))", ['stream']],
+  ['is connect with a callback', 'connect({}, (error, connection) => {})', ['connect']],
+  [
+    'is the listener of a signal',
+    "process.on('SIGTERM', client.drain).emit('SIGTERM', 'SIGTERM', 15); await firstValueFrom(client.stats())",
+    ['drain'],
+  ],
+  [
+    'is an answer, while the program goes on',
+    `client.stream('query').subscribe((query) => query.respond('pong'))
+     client.query('ping').subscribe({ error() {} })
+     await once(process, 'warning')
+     client.close()`,
+    ['respond'],
+  ],
+])('a command that %s sends nothing, and causes one warning', async (_, body, warned) => {
+  expect(await run(body)).toEqual({ status: 0, warned, events: 0 })
+})
+
+it.concurrent('a program that subscribes to its commands gets no warning', async () => {
+  const body = `
+    await lastValueFrom(defer(async () => client.event('a')).pipe(mergeAll()))
+    const event$ = await (async () => client.event('b'))()
+    await lastValueFrom(event$)
+    await lastValueFrom(concat(timer(1_500), client.event('c')))
+    await lastValueFrom(connect(async ({ event }) => event('d')))
+    const unused$ = client.membership()`
+  expect(await run(body)).toEqual({ status: 0, warned: [], events: 4 })
+})
+
+it('connect emits the values of the Observable that an async function returns, and refuses no result', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1' })
+  const options = { port: agent.port, authKey: '' }
+  const members = await valueOf(connect(options, ({ members }) => Promise.resolve(members())))
+  expect(members.map(({ name }) => name)).toEqual(['web-1'])
+  await expect(failureOf(connect(options, () => undefined as never))).rejects.toThrow(
+    'must return an Observable',
+  )
+})
