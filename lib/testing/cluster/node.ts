@@ -168,7 +168,9 @@ export class AgentNode implements ClusterAgent {
   }
 
   memberChanged(type: MemberEventType, member: Member, wasAlive = false): void {
-    if (this.running) this.batch.addChange(type, member, wasAlive)
+    if (!this.running) return
+    this.log.memberChanged(type, member)
+    this.batch.addChange(type, member, wasAlive)
   }
 
   receiveUserEvent(event: FiredEvent): void {
@@ -205,11 +207,12 @@ export class AgentNode implements ClusterAgent {
     )
     const end$ = merge(timer(timeout), this.stopped$).pipe(map(() => undefined))
     const outcome = firstValueFrom(merge(answer$, end$))
-    this.events$.next(query)
+    this.deliver(query)
     return outcome.finally(() => (query.ended = true))
   }
 
   private deliver(event: AgentEvent): void {
+    this.log.eventReceived(event)
     this.events$.next(event)
     if (event.type === 'user') this.handlers.handle(event)
   }

@@ -2,6 +2,7 @@ import { concat, EMPTY, filter, map, type Observable, Subject, take, takeUntil }
 import { LOG_LEVELS } from '../../protocol/calls/agent'
 import type { WireValue } from '../../protocol/writer'
 import { accepts, eventRecord, isEventFilter } from '../cluster/events'
+import { logLine } from '../cluster/log'
 import { command, ZERO, NO_PAYLOAD, type CommandContext } from './command'
 
 export const eventCommands = {
@@ -49,8 +50,8 @@ export const eventCommands = {
     else if (hasMonitor) reply('Monitor already exists')
     else {
       reply('')
-      const line$ = agent.log.line$.pipe(filter(({ level }) => LOG_LEVELS.indexOf(level) >= lowest))
-      sendRecords(context, line$.pipe(map(({ line }) => ({ Log: line }))))
+      const entry$ = agent.log.entry$.pipe(filter(({ level }) => LOG_LEVELS.indexOf(level) >= lowest))
+      sendRecords(context, entry$.pipe(map((entry) => ({ Log: logLine(entry) }))))
     }
   }),
 
