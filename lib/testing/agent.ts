@@ -4,6 +4,8 @@ import {
   checkDictionary,
   checkInteger,
   checkOneOf,
+  checkOptions,
+  checkStrings,
   checkString,
   MAX_TIMEOUT,
   shown,
@@ -17,12 +19,15 @@ import type { EventFilter } from '../protocol/calls/events'
 import { isEventFilter } from './cluster/events'
 import { type AgentFaults, checkedEnding, type Ending } from './server/faults'
 import type { QueryHandler, UserEventHandler } from './cluster/handlers'
+import { refuseIgnored } from './ignored-argument'
 import { gossipAddress, withPort } from './members'
 import { AgentNode } from './cluster/node'
 import { resolveTestAgentOptions, type TestAgentOptions } from './options'
 import { type CapturedAnswer, queryRefusal } from './cluster/pending-query'
 import { AgentServer } from './server/server'
 import type { ReceivedRequest } from './server/session'
+
+const ONE_MEMBER = 'call it once for each member'
 
 /** How a {@link TestAgent} restarts. */
 export interface RestartOptions {
@@ -42,6 +47,7 @@ export class TestAgent {
   readonly faults: AgentFaults
   private readonly node: AgentNode
   private readonly server: AgentServer
+  private restarting: Promise<void> | undefined
 
   private constructor(options: TestAgentOptions) {
     this.node = new AgentNode(resolveTestAgentOptions(options))
@@ -110,10 +116,12 @@ export class TestAgent {
 
   /**
    * Makes a member join or come back: `member-join`. If the member is alive already, the given fields change:
-   * `member-update`. Missing fields keep their value, or get a default.
+   * `member-update`. Missing fields keep their value, or get a default. The `status` is always `alive` afterwards.
    * @throws TypeError or RangeError for a field that does not exist, or has a value that no member can have.
    */
-  join(member: Partial<Member>): void {
+  join(member: Partial<Member>): void
+  join(member: Partial<Member>, another?: unknown): void {
+    refuseIgnored(another, 'object', 'join', ONE_MEMBER)
     this.node.wholeCluster.join(this.node.memberFrom(member))
   }
 
@@ -121,7 +129,9 @@ export class TestAgent {
    * Makes a member fail: `member-failed`.
    * @throws RangeError for a name that the agent does not know, and for the agent's own.
    */
-  fail(name: string): void {
+  fail(name: string): void
+  fail(name: string, another?: unknown): void {
+    refuseIgnored(another, 'string', 'fail', ONE_MEMBER)
     this.node.wholeCluster.change('member-failed', { ...this.otherMember(name), status: 'failed' })
   }
 
@@ -129,7 +139,9 @@ export class TestAgent {
    * Makes a member leave: `member-leave`.
    * @throws RangeError for a name that the agent does not know, and for the agent's own.
    */
-  leave(name: string): void {
+  leave(name: string): void
+  leave(name: string, another?: unknown): void {
+    refuseIgnored(another, 'string', 'leave', ONE_MEMBER)
     this.node.wholeCluster.change('member-leave', { ...this.otherMember(name), status: 'left' })
   }
 
@@ -151,7 +163,9 @@ export class TestAgent {
    * Makes the agent forget a member: `member-reap`.
    * @throws RangeError for a name that the agent does not know, and for the agent's own.
    */
-  reap(name: string): void {
+  reap(name: string): void
+  reap(name: string, another?: unknown): void {
+    refuseIgnored(another, 'string', 'reap', ONE_MEMBER)
     this.node.wholeCluster.change('member-reap', this.otherMember(name))
   }
 
@@ -161,6 +175,10 @@ export class TestAgent {
    * @throws TypeError or RangeError for a field that does not exist, or has a value that no member can have.
    */
   onJoin(address: string, members: readonly Partial<Member>[]): void {
+    const given: unknown = members // `Array.isArray` would change the type of `members` to `any[]`.
+    if (!Array.isArray(given)) {
+      throw new TypeError(`the members must be an array such as [{ name: 'db-1' }], not ${shown(members)}`)
+    }
     const joined = members.map((member) => this.node.memberFrom(member))
     this.node.joinable.set(withPort(checkString(address, 'the address')), joined)
   }
@@ -233,7 +251,10 @@ export class TestAgent {
    * with which Serf starts, before it has measured anything.
    */
   place(node: string, coordinate: Coordinate | null): void {
-    this.node.coordinates.set(node, coordinate)
+    this.node.coordinates.set(
+      checkString(node, 'the name of a node'),
+      coordinate && checkedCoordinate(coordinate),
+    )
   }
 
   /** Writes a line to the agent's log, which monitors follow: `log('agent: hello', 'warn')`. Default level: `info`. */
@@ -242,22 +263,28 @@ export class TestAgent {
   }
 
   /**
-   * Resolves when clients have streams that deliver the events of this filter. For `'*'`, one stream with any filter is
-   * enough. From then on, clients receive all events that their streams select. There is no timeout.
+   * Resolves when clients have streams that deliver all events of these filters. Without a filter, or with `'*'`, any
+   * stream is enough. There is no timeout, but after 4 seconds a warning of the process says which streams are open.
    * @throws TypeError (as a rejection) for an invalid event filter.
    */
-  async streaming(filter: EventFilter = '*'): Promise<void> {
-    if (!isEventFilter(checkString(filter, 'an event filter'))) {
-      throw new TypeError(`${shown(filter)} is not an event filter`)
+  streaming(filter?: EventFilter | readonly EventFilter[], ...more: EventFilter[]): Promise<void>
+  async streaming(filter: unknown = '*', ...more: unknown[]): Promise<void> {
+    // `filters.map(…)` passes an index and the array too.
+    const given = [filter, ...(typeof more[0] === 'number' ? [] : more)].flat()
+    const filters = checkStrings(given, 'the event filters').join(',')
+    if (!isEventFilter(filters)) {
+      throw new TypeError(`${shown(filters)} is not an event filter such as user, query:load or member-join`)
     }
-    await this.server.streaming(filter)
+    await this.server.streaming(filters)
   }
 
   /**
    * Resolves when the agent has sent everything so far. The code under test may not have handled it yet, so a test
    * should wait for what that code does.
    */
-  async drained(): Promise<void> {
+  drained(): Promise<void>
+  async drained(...ignored: unknown[]): Promise<void> {
+    refuseIgnored(ignored[0], 'function', 'drained', 'write await agent.drained()')
     this.node.batch.flush()
     await Promise.all([...this.server.clients].map((client) => client.drained()))
   }
@@ -278,7 +305,20 @@ export class TestAgent {
    * Ends the agent: its connections, its timers and its port. `restart` starts it again; a second `stop` does nothing.
    * Rejects when a handler of `onQuery` or `onUserEvent` has thrown, with the first such error as `cause`.
    */
-  async stop(): Promise<void> {
+  stop(): Promise<void>
+  async stop(...ignored: unknown[]): Promise<void> {
+    refuseIgnored(ignored[0], 'function', 'stop', 'write await agent.stop()')
+    // Any other string may be the name of a signal.
+    if (ignored[0] !== this.name && this.node.wholeCluster.members.has(ignored[0] as string)) {
+      refuseIgnored(
+        ignored[0],
+        'string',
+        'stop',
+        'it ends the agent itself. For a member, call fail or leave',
+      )
+    }
+    // Otherwise, the restart would open the port again afterwards. Its caller gets its error.
+    if (this.restarting) await this.restarting.catch(() => undefined)
     this.node.stop()
     await this.server.stop()
     const [failure] = this.node.handlers.errors.splice(0)
@@ -296,9 +336,14 @@ export class TestAgent {
    */
   async restart(options: RestartOptions = {}): Promise<void> {
     const { alone } = withDefaults(options, { alone: false }, 'the options of restart')
+    this.restarting = this.startAgain(checkBoolean(alone, 'alone'))
+    await this.restarting.finally(() => (this.restarting = undefined))
+  }
+
+  private async startAgain(alone: boolean): Promise<void> {
     this.node.stop()
     await this.server.stop()
-    this.node.reset(checkBoolean(alone, 'alone'))
+    this.node.reset(alone)
     await this.open()
   }
 
@@ -306,7 +351,9 @@ export class TestAgent {
    * Brings the cluster back after `restart({ alone: true })`: clients get a `member-join` for its members. Does nothing
    * if the agent is not alone.
    */
-  rejoin(): void {
+  rejoin(): void
+  rejoin(...ignored: unknown[]): void {
+    refuseIgnored(ignored[0], 'string', 'rejoin', 'it brings back all members. For one, call join({ name })')
     this.node.rejoin()
   }
 
@@ -331,6 +378,16 @@ export class TestAgent {
     }
     return this.node.memberNamed(name)
   }
+}
+
+function checkedCoordinate(coordinate: Coordinate): Coordinate {
+  const { vec } = checkOptions(
+    coordinate,
+    { vec: true, height: true, adjustment: true, error: true },
+    'a coordinate',
+  )
+  if (Array.isArray(vec) && vec.every((value) => typeof value === 'number')) return coordinate
+  throw new TypeError(`the vec of a coordinate must be an array of numbers, not ${shown(vec)}`)
 }
 
 function checkedHandler<T>(handler: T): T {

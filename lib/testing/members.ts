@@ -1,5 +1,5 @@
 /** How a test describes members, and how an agent sends them. */
-import { isIP, isIPv4 } from 'node:net'
+import { isIP, isIPv4, isIPv6 } from 'node:net'
 import {
   checkDictionary,
   checkInteger,
@@ -54,6 +54,7 @@ export function gossipAddress({ addr, port }: Member): string {
 /** Removes the node name from an address and adds the default port: `db-1/10.0.0.1` becomes `10.0.0.1:7946`. */
 export function withPort(address: string): string {
   const [host = ''] = address.split('/').slice(-1)
+  if (isIPv6(host)) return `[${host}]:${GOSSIP_PORT}`
   return /:\d+$/.test(host) ? host : `${host}:${GOSSIP_PORT}`
 }
 

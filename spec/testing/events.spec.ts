@@ -2,7 +2,7 @@ import { type Client, createClient, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { opened } from '../support/agents/opened'
 import { listening, observe } from '../support/observe/recording'
-import { valueOf } from '../support/observe/values'
+import { valueOf, valuesOf } from '../support/observe/values'
 import { turn } from '../support/time/turn'
 import { until } from '../support/time/until'
 import { unpack } from '../support/wire/unpack'
@@ -12,7 +12,10 @@ let agent: TestAgent
 beforeEach(async () => {
   agent = await TestAgent.start({ name: 'self', userEventSizeLimit: 100_000 })
 })
-afterEach(() => agent.stop())
+afterEach(async () => {
+  jest.restoreAllMocks()
+  await agent.stop()
+})
 
 /** A client that has a stream and stops reading. */
 async function stalledClient(): Promise<WireConnection> {
@@ -55,6 +58,19 @@ describe('user events of a TestAgent', () => {
     expect(seen).toEqual([
       { name: 'deploy', payload: Buffer.from('v1'), text: 'v1', ltime: 1, coalesce: false },
       { name: 'deploy', payload: Buffer.from('v2'), text: 'v2', ltime: 2, coalesce: false },
+    ])
+  })
+
+  it('cause a warning if their handler was set with a filter in place of the name', async () => {
+    const warnings = jest.spyOn(process, 'emitWarning').mockReturnValue()
+    for (const name of ['user:created', 'user:deploy']) agent.onUserEvent(name, () => undefined)
+    agent.onQuery('query:load', () => '1')
+    for (const name of ['user:created', 'deploy']) agent.userEvent(name, '', { coalesce: false })
+    using connection = await opened(agent)
+    expect(await valuesOf(connection.query('load', '', { timeout: 1 }))).toEqual([])
+    expect(warnings.mock.calls.map(([message]) => message)).toEqual([
+      'onUserEvent takes a name, not a filter: write "deploy" instead of "user:deploy"',
+      'onQuery takes a name, not a filter: write "load" instead of "query:load"',
     ])
   })
 
@@ -128,10 +144,31 @@ describe('streaming()', () => {
     await expect(agent.streaming('nonsense' as 'user')).rejects.toThrow(TypeError)
   })
 
-  it('waits for all events of a list, from one stream or several', async () => {
+  it('says which streams are open if it has to wait for long', async () => {
+    const warnings = jest.spyOn(process, 'emitWarning').mockReturnValue()
+    await using unused = await TestAgent.start()
+    using connection = await opened(agent)
+    using deploys = await listening(connection, connection.stream('user:deploy'))
+    void unused.streaming()
+    const streaming = agent.streaming('user')
+    await until('both have warned', () => warnings.mock.calls.length === 2)
+    expect(warnings.mock.calls.map(([message]) => message).sort()).toEqual([
+      expect.stringMatching(`^streaming\\("\\*"\\) .* No stream is open. .* 127.0.0.1:${unused.port}`),
+      'streaming("user") is still waiting after 4000 ms. The open streams have the filters "user:deploy".',
+    ])
+    using all = observe(connection.stream('user'))
+    await streaming
+    expect([deploys.error, all.error]).toEqual([undefined, undefined])
+  })
+
+  it.each<[string, Parameters<TestAgent['streaming']>]>([
+    ['a list with commas', ['user:deploy,member-join']],
+    ['an array', [['user:deploy', 'member-join']]],
+    ['several arguments', ['user:deploy', 'member-join']],
+  ])('waits for all events of %s, from one stream or several', async (_, filters) => {
     using connection = await opened(agent)
     let isStreaming = false
-    const streaming = agent.streaming('user:deploy,member-join').then(() => (isStreaming = true))
+    const streaming = agent.streaming(...filters).then(() => (isStreaming = true))
     using user = await listening(connection, connection.stream('user'))
     await valueOf(connection.stats())
     expect(isStreaming).toBe(false)

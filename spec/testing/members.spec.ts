@@ -7,6 +7,9 @@ import { until } from '../support/time/until'
 
 const statusOf = (agent: TestAgent) => agent.members.map(({ name, status }) => `${name} ${status}`)
 
+/** An object as plain JavaScript can call it. */
+const loosely = <T>(object: T) => object as Record<keyof T, (...given: unknown[]) => unknown>
+
 describe('the members of a TestAgent', () => {
   let agent: TestAgent
   let connection: Connection
@@ -107,6 +110,20 @@ describe('the members of a TestAgent', () => {
     expect(agent.members.map(({ name }) => name)).toEqual(['self', 'db', 'node-2', 'old', 'one', 'two'])
   })
 
+  it('can be joined at an IPv6 address without a port', async () => {
+    agent.join({ name: 'new', addr: 'fd00::7' })
+    expect(await valueOf(connection.join('fd00::7'))).toBe(1)
+  })
+
+  it('can be changed by methods that are passed as callbacks', async () => {
+    ;[{ name: 'a' }, { name: 'b' }].forEach(agent.join.bind(agent))
+    ;['a', 'b'].forEach(agent.fail.bind(agent))
+    expect(statusOf(agent).slice(-2)).toEqual(['a failed', 'b failed'])
+    await Promise.all((['user', 'query'] as const).map(loosely(agent).streaming.bind(agent)))
+    await loosely(agent).stop('SIGTERM')
+    expect(agent.running).toBe(false)
+  })
+
   it('have the coordinates that a test sets', async () => {
     const coordinate = { vec: [0.01, 0, 0, 0, 0, 0, 0, 0], height: 0, adjustment: 0, error: 0.1 }
     agent.place('db', coordinate)
@@ -139,7 +156,24 @@ describe('the members of a TestAgent', () => {
     ['not "reset"', (it) => it.disconnect('reset' as never)],
     ['there is no "alnoe"; valid: alone', (it) => it.restart({ alnoe: true } as never)],
     ['the name of a query', (it) => it.query(5 as never)],
-    ['an event filter must be a string', (it) => it.streaming(5 as never)],
+    ['an entry of the event filters must be a string', (it) => it.streaming(5 as never)],
+    ['an entry of the event filters must be a string', (it) => it.streaming('user', jest.fn() as never)],
+    ['fail would ignore "node-2": call it once', (it) => loosely(it).fail('db', 'node-2')],
+    ['leave would ignore "node-2"', (it) => loosely(it).leave('db', 'node-2')],
+    ['reap would ignore "node-2"', (it) => loosely(it).reap('db', 'node-2')],
+    ['join would ignore an object', (it) => loosely(it).join({ name: 'a' }, { name: 'b' })],
+    ['stop would ignore "db": it ends the agent itself', (it) => loosely(it).stop('db')],
+    ['write await agent.stop()', (it) => loosely(it).stop(jest.fn())],
+    ['write await agent.drained()', (it) => loosely(it).drained(jest.fn())],
+    ['For one, call join({ name })', (it) => loosely(it).rejoin('db')],
+    ['the members must be an array', (it) => it.onJoin('a', { name: 'x' } as never)],
+    ['a coordinate must be an object', (it) => it.place('db', [0.1, 0.2] as never)],
+    ['the vec of a coordinate', (it) => it.place('db', { height: 1 } as never)],
+    ['next would ignore "stats"', (it) => loosely(it.faults).next('members', 'stats')],
+    ['every would ignore "stats"', (it) => loosely(it.faults).every('members', 'stats')],
+    ['it closes the port', (it) => loosely(it.faults).refuse('members')],
+    ['it ends the faults of all commands', (it) => loosely(it.faults).clear('members')],
+    ['For a late reply, call delay(ms)', (it) => loosely(it.faults.next('members')).silence(500)],
   ])('stay as they are after a call that is refused with "%s"', async (message, call) => {
     const before = agent.members
     await expect(Promise.resolve().then(() => call(agent))).rejects.toThrow(message)

@@ -29,6 +29,13 @@ describe('a TestAgent', () => {
     expect(await failureOf(connect({ port: agent.port }))).toMatchObject({ code: 'ECONNREFUSED' })
   })
 
+  it('stays stopped if it is stopped while it restarts', async () => {
+    await using agent = await TestAgent.start()
+    await Promise.all([agent.restart(), agent.stop()])
+    expect(agent.running).toBe(false)
+    expect(await failureOf(connect({ port: agent.port }))).toMatchObject({ code: 'ECONNREFUSED' })
+  })
+
   it('keeps its port, its alive members and the tags of its options when it restarts', async () => {
     await using agent = await TestAgent.start({
       tags: { role: 'web' },

@@ -1,5 +1,7 @@
 /** The functions that a test sets to handle queries and user events. */
 import { type Payload, payloadBytes } from '../../payload'
+import { shown } from '../../support/arguments'
+import { warnOnce } from '../../support/warning'
 import type { FiredEvent } from './events'
 import { contentOf, type PendingQuery } from './pending-query'
 
@@ -38,6 +40,7 @@ export class Handlers {
   readonly errors: unknown[] = []
 
   answer(query: PendingQuery): void {
+    warnOfFilterAsName(this.forQueries, 'onQuery', 'query', query.name)
     void this.call(async () => {
       const answer = await this.forQueries.get(query.name)?.({
         ...contentOf(query.payload),
@@ -48,6 +51,7 @@ export class Handlers {
   }
 
   handle({ name, payload, ltime, coalesce }: FiredEvent): void {
+    warnOfFilterAsName(this.forUserEvents, 'onUserEvent', 'user', name)
     void this.call(async () =>
       this.forUserEvents.get(name)?.({ name, ...contentOf(payload), ltime, coalesce }),
     )
@@ -60,4 +64,17 @@ export class Handlers {
       this.errors.push(error)
     }
   }
+}
+
+/** `user:deploy` can be the name of an event, so it is only a mistake if an event `deploy` finds no handler. */
+function warnOfFilterAsName(
+  handlers: ReadonlyMap<string, unknown>,
+  method: string,
+  type: string,
+  name: string,
+): void {
+  if (handlers.size === 0 || handlers.has(name) || !handlers.has(`${type}:${name}`)) return
+  warnOnce(
+    `${method} takes a name, not a filter: write ${shown(name)} instead of ${shown(`${type}:${name}`)}`,
+  )
 }

@@ -1,7 +1,10 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { firstValueFrom, Subject } from 'rxjs'
+import { shown } from '../../support/arguments'
 import { afterReading } from '../../support/next-turn'
+import { warn } from '../../support/warning'
+import { realTimeout } from '../real-timeout'
 import { ConnectedClient, type Stream } from './connected-client'
 import { accepts } from '../cluster/events'
 import { AgentFaults } from './faults'
@@ -10,6 +13,9 @@ import { type ReceivedRequest, Session } from './session'
 
 /** 5,000 checks take about 50 ms. A client needs less to open a stream. A timer would not work with fake timers. */
 const CHECKS_FOR_NEW_STREAM = 5_000
+
+/** In ms. jest and vitest end a test after 5 s, and then cannot say what it has waited for. */
+const WARN_AFTER = 4_000
 
 /** Accepts clients. The port stays the same when the agent restarts. */
 export class AgentServer {
@@ -67,7 +73,19 @@ export class AgentServer {
       if (isDeliveredBy(this.streams.filter((stream) => !before.includes(stream)))) return
       await afterReading()
     }
+    const cancelWarning = realTimeout(WARN_AFTER, () => this.warnOfWaiting(filter))
     while (!isDeliveredBy(this.streams)) await firstValueFrom(this.agent.streamOpened$)
+    cancelWarning()
+  }
+
+  private warnOfWaiting(filter: string): void {
+    if (!this.agent.running) return
+    const open = this.streams.flatMap((stream) => (stream.filter === undefined ? [] : shown(stream.filter)))
+    const state =
+      open.length > 0
+        ? `The open streams have the filters ${open.join(', ')}.`
+        : `No stream is open. Does your program subscribe to one, and does it connect to ${this.host}:${this.port}?`
+    warn(`streaming(${shown(filter)}) is still waiting after ${WARN_AFTER} ms. ${state}`)
   }
 
   private get streams(): Stream[] {
