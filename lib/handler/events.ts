@@ -11,7 +11,7 @@ export interface EventSources {
   env?: NodeJS.ProcessEnv | undefined
   /**
    * The whole input, or a stream of its parts. Default: the stdin of the process if an agent has started it, that is,
-   * if `process.env.SERF_EVENT` is set. Otherwise, as in a test, the input is empty.
+   * if `process.env.SERF_EVENT` is set. Otherwise the input is empty, because the stdin of a test runner never ends.
    */
   stdin?: StdinSource | undefined
   /** Receives the answer. Default: file descriptor 1. */
@@ -37,7 +37,6 @@ export function events(sources: EventSources = {}): Observable<ScriptEvent> {
     () =>
       (event ??= readEvent({
         env,
-        // A test runner keeps its stdin open, so reading it would block the test for ever.
         readStdin: () =>
           stdin === undefined && process.env['SERF_EVENT'] ? readProcessStdin() : readSource(stdin ?? ''),
         answer: stdout ? answerOnce((bytes) => writeStream(stdout, bytes)) : answerAgent,

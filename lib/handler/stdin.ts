@@ -31,26 +31,18 @@ let processInput: Promise<Buffer> | undefined
 /** Reads the stdin of the process to its end. Later calls return the same bytes. */
 export const readProcessStdin = (): Promise<Buffer> => (processInput ??= readSource(stdinPieces()))
 
+/** Reads file descriptor 0 with calls that block, because the first use of `process.stdin` takes some 10 ms. */
 async function* stdinPieces(): AsyncGenerator<Buffer> {
   // On a terminal, the script would wait for somebody to type.
   if (fstatSync(0).isCharacterDevice()) return
-  try {
-    yield* descriptorPieces()
-  } catch (error) {
-    // On Windows a pipe ends with the error EOF.
-    if (codeOf(error) === 'EOF') return
-    throw handlerError('STDIN_UNREADABLE', `stdin cannot be read: ${messageOf(error)}`, error)
-  }
-}
-
-/** Reads file descriptor 0 with calls that block, because the first use of `process.stdin` takes some 10 ms. */
-async function* descriptorPieces(): AsyncGenerator<Buffer> {
   const chunk = Buffer.allocUnsafeSlow(64 * 1024)
   try {
     for (let size = readSync(0, chunk); size > 0; size = readSync(0, chunk)) yield chunk.subarray(0, size)
   } catch (error) {
-    if (codeOf(error) !== 'EAGAIN') throw error
     // Node makes the pipe non-blocking when `process.stdin` is first used, and an import of `node:process` uses it.
-    yield* process.stdin
+    if (codeOf(error) === 'EAGAIN') yield* process.stdin
+    // On Windows a pipe ends with the error EOF.
+    else if (codeOf(error) !== 'EOF')
+      throw handlerError('STDIN_UNREADABLE', `stdin cannot be read: ${messageOf(error)}`, error)
   }
 }
