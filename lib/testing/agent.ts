@@ -2,6 +2,7 @@ import type { Observable } from 'rxjs'
 import {
   checkBoolean,
   checkDictionary,
+  checkExactName,
   checkInteger,
   checkOneOf,
   checkOptions,
@@ -10,6 +11,7 @@ import {
   MAX_TIMEOUT,
   shown,
   withDefaults,
+  withoutIndex,
 } from '../support/arguments'
 import type { Member } from '../members/member'
 import { type Payload, payloadBytes } from '../payload'
@@ -76,20 +78,20 @@ export class TestAgent {
     return this.server.host
   }
 
-  /** The RPC port: the option `port`, or a free port that the system chose. `restart` does not change the port. */
+  /** The RPC port: that of the `port` option, or a free one. It stays the same after `restart`. */
   get port(): number {
     return this.server.port
   }
 
   /**
-   * The address (`host:port`) of the agent's own member. Other test agents of this process can join this address with
-   * the command `join`. Joined agents are one cluster: they share members, events, queries and keys.
+   * The address (`host:port`) of the agent's own member. Other test agents of this process can join it with the
+   * `join` command, and then share members, events, queries and keys with this one.
    */
   get gossip(): string {
     return gossipAddress(this.node.self)
   }
 
-  /** Whether the agent runs: false after `stop`, and after a client has made the agent leave. */
+  /** Whether the agent is running: false after `stop`, and after a client has made it leave. */
   get running(): boolean {
     return this.node.running
   }
@@ -105,8 +107,8 @@ export class TestAgent {
   }
 
   /**
-   * Emits each request that the agent accepts, before it is carried out. Shared: earlier requests are not repeated.
-   * Never completes or errors, and continues after `restart`.
+   * Emits each request that the agent accepts, before it is carried out. A subscriber does not get earlier requests.
+   * It never completes or fails, and continues after `restart`.
    * @example
    * agent.requests$.subscribe(({ command, body }) => console.log(command, body))
    */
@@ -170,7 +172,7 @@ export class TestAgent {
   }
 
   /**
-   * Sets the members that the command `join` adds from this address (`host:port`). The addresses of alive members and
+   * Sets the members that the `join` command adds from this address (`host:port`). The addresses of alive members and
    * of other test agents of this process can be joined without `onJoin`. All other addresses refuse the connection.
    * @throws TypeError or RangeError for a field that does not exist, or has a value that no member can have.
    */
@@ -187,7 +189,7 @@ export class TestAgent {
    * Makes another node fire a user event.
    * @param options.coalesce Whether the agent collects events for `quiescentPeriod`, and then delivers only the newest
    *   event of each name. Default: true, as in the client's `event`.
-   * @throws RangeError for an event over the limit (option `userEventSizeLimit`).
+   * @throws RangeError for an event over the `userEventSizeLimit`.
    */
   userEvent(name: string, payload?: Payload, options: { coalesce?: boolean | undefined } = {}): void {
     const { coalesce } = withDefaults(options, { coalesce: true }, 'the options of userEvent')
@@ -200,10 +202,10 @@ export class TestAgent {
   }
 
   /**
-   * Makes another node send a query. Resolves with the first answer that a client gives, or with `undefined` if no
-   * client answers before the deadline or before the agent stops.
-   * @param options.timeout Milliseconds. Default: the option `queryTimeout`.
-   * @throws RangeError (as a rejection) for a query over the limit (option `querySizeLimit`).
+   * Makes another node send a query. Resolves with the first answer of a client, or with `undefined` if there is none
+   * before the deadline or before the agent stops.
+   * @param options.timeout Milliseconds. Default: the `queryTimeout` option.
+   * @throws RangeError (as a rejection) for a query over the `querySizeLimit`.
    * @example
    * expect(await agent.query('greet', 'Ada')).toMatchObject({ text: 'Hello, Ada' })
    */
@@ -234,7 +236,7 @@ export class TestAgent {
    * agent.onQuery('load', ({ node }) => (node === 'web-1' ? '0.5' : undefined))
    */
   onQuery(name: string, handler: QueryHandler): void {
-    this.node.handlers.forQueries.set(checkString(name, 'the name of a query'), checkedHandler(handler))
+    this.node.handlers.forQueries.set(checkedName(name, 'onQuery'), checkedHandler(handler))
   }
 
   /**
@@ -243,12 +245,11 @@ export class TestAgent {
    * as its `cause`.
    */
   onUserEvent(name: string, handler: UserEventHandler): void {
-    this.node.handlers.forUserEvents.set(checkString(name, 'the name of an event'), checkedHandler(handler))
+    this.node.handlers.forUserEvents.set(checkedName(name, 'onUserEvent'), checkedHandler(handler))
   }
 
   /**
-   * Sets the coordinate of a node; `null` means that the agent does not know any. By default, a node has the coordinate
-   * with which Serf starts, before it has measured anything.
+   * Sets the coordinate of a node; `null` means that it has none. By default, a node has Serf's initial coordinate.
    */
   place(node: string, coordinate: Coordinate | null): void {
     this.node.coordinates.set(
@@ -269,18 +270,20 @@ export class TestAgent {
    */
   streaming(filter?: EventFilter | readonly EventFilter[], ...more: EventFilter[]): Promise<void>
   async streaming(filter: unknown = '*', ...more: unknown[]): Promise<void> {
-    // `filters.map(…)` passes an index and the array too.
-    const given = [filter, ...(typeof more[0] === 'number' ? [] : more)].flat()
-    const filters = checkStrings(given, 'the event filters').join(',')
+    const filters = checkStrings(withoutIndex([filter, ...more]).flat(), 'the event filters').join(',')
     if (!isEventFilter(filters)) {
       throw new TypeError(`${shown(filters)} is not an event filter such as user, query:load or member-join`)
+    }
+    for (const entry of filters.split(',')) {
+      if (entry !== '*')
+        checkExactName(entry, 'streaming', 'Write the filter of the stream, or none for any stream')
     }
     await this.server.streaming(filters)
   }
 
   /**
-   * Resolves when the agent has sent everything so far. The code under test may not have handled it yet, so a test
-   * should wait for what that code does.
+   * Sends the events that the agent still holds back, and resolves when everything has been sent. The code under test
+   * may not have handled it yet, so wait for what that code does.
    */
   drained(): Promise<void>
   async drained(...ignored: unknown[]): Promise<void> {
@@ -388,6 +391,10 @@ function checkedCoordinate(coordinate: Coordinate): Coordinate {
   )
   if (Array.isArray(vec) && vec.every((value) => typeof value === 'number')) return coordinate
   throw new TypeError(`the vec of a coordinate must be an array of numbers, not ${shown(vec)}`)
+}
+
+function checkedName(name: string, method: string): string {
+  return checkExactName(checkString(name, `the name for ${method}`), method, 'Call it once for each name')
 }
 
 function checkedHandler<T>(handler: T): T {
