@@ -22,8 +22,8 @@ export interface EventSources {
 const answerAgent = answerOnce(writeProcessStdout)
 
 /**
- * Like {@link events$}, with sources of your own, for tests. Each call with its own `stdout` stands for one start of a
- * script, and can answer once. Cold: the first subscription reads the sources, and later ones get the same event.
+ * Like {@link events$}, with sources of your own, for tests. Each call with its own `stdout` stands for one run of a
+ * script, and can answer once. The first subscription reads the sources, and later ones get the same event.
  * @throws TypeError for an unknown property of `sources`.
  * @example
  * const env = { SERF_EVENT: 'query', SERF_QUERY_NAME: 'upcase' }
@@ -45,16 +45,16 @@ export function events(sources: EventSources = {}): Observable<ScriptEvent> {
 }
 
 /**
- * Emits the one event for which the agent started this process, and completes. Cold: the first subscription reads stdin
- * to its end, and later ones get the same event. Unsubscribing does not stop the reading.
+ * Emits the one event for which the agent started this process, and completes. The first subscription reads stdin to
+ * its end, and later ones get the same event. Unsubscribing does not stop the reading.
  *
- * Errors with HandlerError: `NO_EVENT` when no agent started the process, `UNKNOWN_EVENT`, `INVALID_ENVIRONMENT`,
+ * It fails with a HandlerError: `NO_EVENT` if no agent started it, `UNKNOWN_EVENT`, `INVALID_ENVIRONMENT`,
  * `INVALID_MEMBER`, `STDIN_UNREADABLE`, `STDIN_TOO_LARGE` (over 32 MiB). An unhandled error ends the process with
  * status 1, and then the agent sends no answer, whatever the script has printed. If the script has set
- * `config.onUnhandledError` of rxjs, that function gets the error instead, and the process goes on.
+ * RxJS's `config.onUnhandledError`, that function gets the error instead, and the process goes on.
  *
- * Every version of Serf has this fault: an agent can crash if a client that follows an event ends its `stream()`, or
- * disconnects, while a script runs for the same event. So keep scripts short, and start long work as a job.
+ * Every version of Serf can crash if a client ends its `stream()`, or disconnects, while a script runs for an event of
+ * that stream. So keep scripts short, and start long work as a job.
  * Source: serf cmd/serf/command/agent/invoke.go `invokeEventScript`.
  * @example
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()

@@ -43,7 +43,7 @@ export interface ScriptMemberEvent extends CommonMemberEvent, ScriptContext {
   members: ScriptMember[]
 }
 
-/** An event that a person or a program has fired. */
+/** A user event, as `serf event` sends it. */
 export interface ScriptUserEvent extends CommonUserEvent, ScriptContext {
   /** A Lamport counter of user events, not a time. It is 0 if the variable `SERF_USER_LTIME` is missing. */
   ltime: number
@@ -54,7 +54,7 @@ export interface ScriptUserEvent extends CommonUserEvent, ScriptContext {
   payload: Buffer
 }
 
-/** A question that waits for an answer. */
+/** A query, which the script can answer. */
 export interface ScriptQueryEvent extends CommonQueryEvent, ScriptContext {
   /** A Lamport counter of queries, not a time. It is 0 if the variable `SERF_QUERY_LTIME` is missing. */
   ltime: number
@@ -64,13 +64,14 @@ export interface ScriptQueryEvent extends CommonQueryEvent, ScriptContext {
    */
   payload: Buffer
   /**
-   * Answers the query by writing to stdout, once per process. Cold: the answer is written at the subscription. Emits
-   * `undefined` when the whole answer is written, and completes. Unsubscribing does not take the answer back. The agent
-   * does not send an empty answer, but the script cannot answer again after one. Everything else that the script
-   * prints, on stderr too, becomes part of the answer. If all of this is longer than the agent's
-   * `query_response_size_limit` (default: 1024 bytes), the agent sends nothing, and the script gets no error.
+   * Answers the query by writing to stdout, which a script can do only once. Nothing is written until you subscribe.
+   * Emits `undefined` when the answer is written, and completes. Unsubscribing does not take it back.
    *
-   * Errors with HandlerError: `ALREADY_ANSWERED`, `ANSWER_TOO_LARGE` (over 8192 bytes), `ANSWER_NOT_SENT`.
+   * The agent sends the answer when the script has exited, together with everything else that it has printed, also on
+   * stderr. If that is empty, or exceeds the agent's `query_response_size_limit` (default: 1024 bytes), the agent sends
+   * nothing, and the script gets no error.
+   *
+   * It fails with a HandlerError: `ALREADY_ANSWERED`, `ANSWER_TOO_LARGE` (over 8192 bytes) or `ANSWER_NOT_SENT`.
    * Source: serf cmd/serf/command/agent/invoke.go `invokeEventScript`, `maxBufSize`.
    */
   respond(payload?: Payload): Observable<void>

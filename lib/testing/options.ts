@@ -10,7 +10,7 @@ import {
 import type { Member } from '../members/member'
 import { isKey } from './cluster/keys'
 
-/** The options of a {@link TestAgent}; each may be left out. */
+/** The options of a {@link TestAgent}. */
 export interface TestAgentOptions {
   /** The name of the agent's own node. Default: `test-agent`. */
   name?: string | undefined

@@ -18,7 +18,7 @@ export const connectionCommands = {
     }
   }),
 
-  /** Figures that a TestAgent does not have are 0 or 1. */
+  /** Metrics that a TestAgent does not have are 0 or 1. */
   stats: {
     run: ({ agent, reply }: CommandContext) => {
       const { visibleCluster, members, name, self } = agent

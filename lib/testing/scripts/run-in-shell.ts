@@ -6,9 +6,9 @@ import { realTimeout } from '../real-timeout'
 const MAX_OUTPUT_BYTES = 1024 * 1024
 
 /**
- * An agent gives a script one pipe for stdin, and one for both stdout and stderr. Node would give it sockets, with which
- * a script cannot open `/dev/stdin` or `/dev/stderr`. So a shell makes the pipes, and reports the exit status on its
- * own stderr. Like an agent, it also waits for background processes that keep the output open.
+ * An agent gives a script one pipe for stdin, and one for both stdout and stderr. Node would give it sockets, and then
+ * it could not open `/dev/stdin` or `/dev/stderr`. So a shell makes the pipes, and reports the exit status on its own
+ * stderr. Like an agent, it also waits for background processes that keep the output open.
  */
 const WITH_PIPES = `exec 3>&2 2>/dev/null
 command -p cat | { (exec /bin/sh -c "$1" 2>&1 3>&-); echo $? >&3; } | command -p cat`

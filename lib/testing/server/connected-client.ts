@@ -18,7 +18,7 @@ export interface Stream {
   readonly stop$: Subject<void>
 }
 
-/** What the agent knows about a connected client, and the way to send bytes to the client. */
+/** What the agent knows about a connected client, and the queue of bytes for it. */
 export class ConnectedClient {
   /** `host:port` */
   readonly address: string

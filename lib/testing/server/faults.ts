@@ -53,14 +53,14 @@ export class Fault {
   /** Never answers this request or any later one on the same connection. Open streams go on. */
   silence(): this
   silence(...ignored: unknown[]): this {
-    refuseIgnored(ignored[0], 'number', 'silence', 'it lasts for ever. For a late reply, call delay(ms)')
+    refuseIgnored(ignored[0], 'number', 'silence', 'it lasts forever. For a late reply, call delay(ms)')
     this.action.isSilent = true
     return this
   }
 
   /**
-   * Sends this reply and does not carry out the command. `body` has Serf's own names. Default: an empty body. If
-   * `error` is not empty, only `join` and the key commands send a body.
+   * Sends this reply and does not carry out the command. `body` has Serf's own field names, and is empty by default.
+   * With an error, only `join` and the key commands send a body.
    */
   reply(reply: { error: string; body?: unknown }): this {
     const { error, body } = checkOptions(reply, { error: true, body: true }, 'a reply')
