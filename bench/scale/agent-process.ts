@@ -2,6 +2,7 @@
  * A TestAgent in a process of its own, which sends its port to the parent process. Arguments: how many other members it
  * has, and how many of them change each second.
  */
+import { setTimeout as wait } from 'node:timers/promises'
 import { TestAgent } from 'serfx/testing'
 
 const [count = 1, changesPerSecond = 0] = process.argv.slice(2).map(Number)
@@ -11,6 +12,8 @@ void TestAgent.start({
   members: Array.from({ length: count }, (_, index) => ({ name: `node-${index}`, tags })),
   quiescentPeriod: 1_000, // Like a real agent, it sends the changes of a second in one event.
 }).then((agent) => {
+  // The answers to the query `trickle` are spread over as many ms as its payload says.
+  agent.onQuery('trickle', ({ text }) => wait(Math.random() * Number(text), 'done'))
   const start = performance.now()
   let changes = 0
   setInterval(() => {
