@@ -120,3 +120,7 @@ export const isUnsent = (error: unknown): error is SerfError =>
 /** Adds `notSent` to an error of serfx. The error must belong to one command alone. @internal */
 export const markUnsent = <E>(error: E): E =>
   error instanceof SerfError ? Object.assign(error, { notSent: true }) : error
+
+/** Whether the agent has refused a payload or tags for their size. @internal */
+export const isTooLarge = (error: unknown): boolean =>
+  error instanceof SerfError && error.reason === 'TOO_LARGE'

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
 
-const MAX_BYTES = 48 * 1024
+const MAX_BYTES = 56 * 1024
 /** The errors, and modules of Node that cost no time, because Node has loaded them before the script begins. */
 const MAY_REQUIRE = ['../errors.js', 'node:buffer', 'node:fs', 'node:util']
 

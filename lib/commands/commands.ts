@@ -1,5 +1,6 @@
 import type { Observable } from 'rxjs'
 import type { SerfEvent } from '../events/event'
+import type { DataOf, Parser } from '../events/parser'
 import type { Member } from '../members/member'
 import type { Coordinate } from '../members/rtt'
 import type { Payload } from '../payload'
@@ -25,6 +26,7 @@ import type { QueryAck, QueryOptions, QueryResponse } from '../protocol/calls/qu
 import { tagsCall } from '../protocol/calls/tags'
 import { withoutIndex } from '../support/arguments'
 import { askOf, type AskOptions } from './ask'
+import { type Gathered, gatherOf, type GatherOptions } from './gather'
 import { guardCommands, type Signatures } from './mistakes'
 import { progressOf, type QueryProgress } from './progress'
 import { queryOf } from './query'
@@ -49,6 +51,7 @@ const SIGNATURES: Signatures<Commands> = {
   query: 'name, payload, options',
   ask: 'node, name, payload, options',
   queryProgress: 'name, payload, options',
+  gather: 'name, payload, options',
   reachability: 'options',
 }
 
@@ -293,6 +296,21 @@ export abstract class Commands {
   ): Observable<QueryProgress> => this.runSteps('queryProgress', progressOf(name, payload, options))
 
   /**
+   * Asks every node a question, and emits one result with all answers by node. It comes as soon as every asked node has
+   * responded, or when the last deadline has passed. Nothing is sent until you subscribe, and unsubscribing ends the
+   * retries. A node that is silent or gives a bad answer is a part of the result, not an error. Otherwise it fails for
+   * the same reasons as {@link Commands.queryProgress}.
+   * @param options `filterNodes` may be too long for one query; it is then split.
+   * @example
+   * gather('load', undefined, { parse: ({ text }) => Number(text), retries: 2 }).subscribe(({ values, missing }) =>
+   *   console.log(values, missing),
+   * )
+   */
+  readonly gather: GatherCommand = (name: string, payload?: Payload, options?: GatherOptions) =>
+    // The cast to `never` lets the signatures of `GatherCommand` decide the type of the values.
+    this.runSteps('gather', gatherOf(name, payload, options)) as Observable<never>
+
+  /**
    * Finds out which nodes can be reached, like `serf reachability`: it asks every node for an ack. Cold. Emits once: by
    * default as soon as every alive member has acked, and at the deadline of the query at the latest.
    * @throws RangeError for a timeout below 1 ms; TypeError for an option that does not exist.
@@ -328,4 +346,19 @@ export interface QueryCommand {
     payload: Payload | undefined,
     options: QueryOptions | undefined,
   ): Observable<A>
+}
+
+/** The type of `gather`. Its values are the responses, or with the option `parse` their data. */
+export interface GatherCommand {
+  <P extends Parser<QueryResponse>>(
+    name: string,
+    payload: Payload | undefined,
+    options: GatherOptions & { parse: P },
+  ): Observable<Gathered<DataOf<P>>>
+  (
+    name: string,
+    payload?: Payload,
+    options?: GatherOptions & { parse?: undefined },
+  ): Observable<Gathered<QueryResponse>>
+  (name: string, payload?: Payload, options?: GatherOptions): Observable<Gathered<unknown>>
 }

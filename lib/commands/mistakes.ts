@@ -49,7 +49,7 @@ function refuseIgnored(name: string, parameters: string, count: number, given: r
     )
   if (count === 0 && looksIntended(given[0]))
     throw new TypeError(`${name} takes no arguments. ${INSTEAD[name] ?? `Write ${call}`}`)
-  if (count > 0 && given.slice(count).some((each) => each !== undefined))
+  if (count > 0 && given.slice(count).some((each) => looksIntended(each) || isPlainObject(each)))
     throw new TypeError(`${name} has got too many arguments: write ${call}`)
 }
 

@@ -1,5 +1,5 @@
 import { defer, tap } from 'rxjs'
-import { SerfError } from '../errors'
+import { isTooLarge } from '../errors'
 import type { QueryEvent } from '../events/event'
 import type { Responder, Run } from '../protocol/call'
 import { respondCall } from '../protocol/calls/queries'
@@ -37,5 +37,3 @@ export function responderOf(run: Run, beginAnswer: BeginAnswer = () => () => und
     },
   }
 }
-
-const isTooLarge = (error: unknown): boolean => error instanceof SerfError && error.reason === 'TOO_LARGE'

@@ -5,6 +5,7 @@
  */
 export { HandlerError, SerfError } from '../errors'
 export { ofMember, ofQuery, ofType, ofUser } from '../events/filters'
+export { parse } from '../events/parse'
 export { respond } from '../events/respond'
 export { events, events$ } from './events'
 
@@ -18,6 +19,8 @@ export type {
   MemberEventType,
 } from '../events/event'
 export type { MoreNames, NameMatcher } from '../events/filters'
+export type { ParseOptions } from '../events/parse'
+export type { DataOf, Message, Parser, SchemaResult, StandardSchema } from '../events/parser'
 export type { Answerable, AnswerableOf, Instead, NoQuery, Projected, RespondOptions } from '../events/respond'
 export type { ErrorReason } from '../errors'
 export type { Payload } from '../payload'

@@ -1,5 +1,6 @@
 /** The errors of Serf's RPC. Source: serf 0.9.4, cmd/serf/command/agent/ipc.go. */
 import { type ErrorReason, RpcError, type RpcErrorCode } from '../errors'
+import { inOneLine } from '../support/system-error'
 
 /** An agent sends no body with these two errors, not even for a command whose other errors have a body. */
 export const HANDSHAKE_REQUIRED = 'Handshake required'
@@ -72,6 +73,3 @@ function nodeErrors(body: unknown): string {
   const { messages = {} } = Object(body) as { messages?: Record<string, string> }
   return [...new Set(Object.values(messages))].join('; ')
 }
-
-/** Removes line ends and control characters, which could forge a log line or move the cursor of a terminal. */
-const inOneLine = (text: string): string => text.replace(/[\s\p{Cc}\p{Cf}]+/gu, ' ').trim()

@@ -24,3 +24,6 @@ function textOf(thrown: unknown, key: 'code' | 'message'): string | undefined {
   const text: unknown = Reflect.get(thrown, key)
   return typeof text === 'string' ? text : undefined
 }
+
+/** Removes line ends and control characters, which could forge a log line or move the cursor of a terminal. */
+export const inOneLine = (text: string): string => text.replace(/[\s\p{Cc}\p{Cf}]+/gu, ' ').trim()

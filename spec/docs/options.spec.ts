@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect, createClient, filterMembers, respond } from 'serfx'
+import { connect, createClient, filterMembers, parse, respond } from 'serfx'
 import { events } from 'serfx/handler'
 import { AsyncJob } from 'serfx/jobs'
 import { TestAgent } from 'serfx/testing'
@@ -33,6 +33,8 @@ const takers: Record<string, (options: never, agent: TestAgent) => unknown> = {
   AskOptions: (options) => client.ask('x', 'x', '', options),
   QueryOptions: (options) => client.query('x', '', options),
   QueryEnd: (until) => client.query('x', '', { until }),
+  GatherOptions: (options) => client.gather('x', '', options),
+  ParseOptions: (options) => parse(String, options),
   ReachabilityOptions: client.reachability,
   MembershipOptions: client.membership,
   KeepTagsOptions: (options) => client.keepTags({}, options),

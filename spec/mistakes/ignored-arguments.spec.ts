@@ -1,4 +1,4 @@
-import { catchError, of, Subject, switchMap, throwError, timer } from 'rxjs'
+import { catchError, type Observable, of, Subject, switchMap, throwError, timer } from 'rxjs'
 import { type Client, Connection, createClient, ofQuery, ofUser, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
@@ -41,7 +41,7 @@ describe('an argument that would be ignored', () => {
     ['query', ['load', '', new AbortController().signal], 'must be an object'],
     ['event', ['deploy', '', { coalesce: null }], 'must be true or false, not null'],
   ])('is a TypeError: %s %j', (method, given, advice) => {
-    expectTypeError(() => call(client[method], ...given), advice)
+    expectTypeError(() => call(Reflect.get(client, method), ...given), advice)
   })
 
   it.each([null, 0, ''])('is a TypeError: reconnect: %j', (reconnect) => {
@@ -104,7 +104,7 @@ it('stream, ofUser and ofQuery take several names', async () => {
 
 describe('respond', () => {
   async function answerOf(project: () => unknown): Promise<unknown> {
-    const send = jest.fn((_payload?: unknown) => of(undefined))
+    const send = jest.fn<Observable<undefined>, [unknown?]>(() => of(undefined))
     await valuesOf(of({ respond: send }).pipe(respond(project as () => string)))
     return send.mock.calls[0]?.[0]
   }

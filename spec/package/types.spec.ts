@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import type ts from 'typescript'
 import { packedFolder } from '../support/run/packed'
@@ -59,6 +59,10 @@ describe('the declarations of the package compile', () => {
     folder = mkdtempSync(join(packedFolder(), 'types-'))
     for (const extension of ['ts', 'mts', 'cts'])
       copyFileSync(join(root, 'spec/fixtures/types/program.ts'), join(folder, `program.${extension}`))
+    copyFileSync(join(root, 'spec/fixtures/types/schemas.ts'), join(folder, 'schemas.mts'))
+    mkdirSync(join(folder, 'node_modules'))
+    for (const name of ['zod', 'valibot'])
+      symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
   })
 
   it.each([
@@ -66,7 +70,7 @@ describe('the declarations of the package compile', () => {
     ['the newest', new Compiler('typescript')],
   ])('with %s, as ES modules and as CommonJS', (_age, compiler) => {
     const settings = { module: 'nodenext', target: 'es2022' }
-    expect(compiler.complaints(folder, ['program.mts', 'program.cts'], settings)).toBe('')
+    expect(compiler.complaints(folder, ['program.mts', 'program.cts', 'schemas.mts'], settings)).toBe('')
   })
 
   it.each([

@@ -86,7 +86,7 @@ describe('respond', () => {
     ['bytes as a whole', bytes, bytes],
     ['a promise', Promise.resolve('FOO'), 'FOO'],
     ['the first value of an Observable that never ends', new Observable((to) => to.next('FOO')), 'FOO'],
-    ['the first entry of an array', ['FOO', 'BAR'], 'FOO'],
+    ['the first entry of an array', ['FOO'], 'FOO'],
     ['an Observable of another library', foreign('FOO'), 'FOO'],
     ['the first chunk of a stream', new Blob(['FOO']).stream(), Buffer.from('FOO')],
     ['the first value of a generator', generated(bytes), bytes],

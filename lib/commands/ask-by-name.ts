@@ -1,0 +1,57 @@
+/** Sends a query to a list of nodes that may be too long for one query. */
+import { catchError, concat, defer, from, mergeMap, type Observable } from 'rxjs'
+import { isTooLarge } from '../errors'
+
+/**
+ * The bytes that name, payload and filters can have together. An agent allows 1,024 by default, and adds its own name
+ * and about 125 bytes. A higher limit does not help: a query that does not fit into a gossip packet of 1,400 bytes
+ * reaches no other node. Source: serf/serf.go, `Query`; serf/messages.go, `messageQuery`.
+ */
+const ROOM = 830
+/** The header of a MessagePack string. */
+const BYTES_PER_STRING = 3
+/**
+ * How many queries run at once. A full query needs a gossip packet of its own, and an agent sends 15 of them a second,
+ * so further queries would only wait in its queue until their deadline.
+ */
+const CONCURRENT_QUERIES = 4
+
+export const encodedSize = (texts: readonly string[]): number =>
+  texts.reduce((sum, text) => sum + Buffer.byteLength(text) + BYTES_PER_STRING, 0)
+
+/**
+ * @param taken The bytes that the query needs without the names.
+ * @param ask Sends one query to these nodes.
+ */
+export function askByName<T>(
+  nodes: readonly string[],
+  taken: number,
+  ask: (nodes: readonly string[]) => Observable<T>,
+): Observable<T> {
+  // The agent may have a lower limit, or a longer name, than `ROOM` assumes.
+  const askOrSplit = (batch: readonly string[]): Observable<T> =>
+    defer(() => ask(batch)).pipe(
+      catchError((error: unknown) => {
+        if (!isTooLarge(error) || batch.length === 1) throw error
+        const half = Math.ceil(batch.length / 2)
+        return concat(askOrSplit(batch.slice(0, half)), askOrSplit(batch.slice(half)))
+      }),
+    )
+  return from(batchesOf(nodes, ROOM - taken)).pipe(mergeMap(askOrSplit, CONCURRENT_QUERIES))
+}
+
+/** Each batch has at least one name. */
+function batchesOf(nodes: readonly string[], room: number): string[][] {
+  const batches: string[][] = []
+  let left = 0
+  for (const node of nodes) {
+    const size = encodedSize([node])
+    if (size > left) {
+      batches.push([])
+      left = room
+    }
+    batches.at(-1)?.push(node)
+    left -= size
+  }
+  return batches
+}

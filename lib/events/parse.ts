@@ -1,0 +1,114 @@
+import {
+  catchError,
+  concatMap,
+  defer,
+  EMPTY,
+  filter,
+  finalize,
+  ignoreElements,
+  mergeMap,
+  type Observable,
+  type OperatorFunction,
+} from 'rxjs'
+import type { SerfError } from '../errors'
+import { checkOptions, shown } from '../support/arguments'
+import { returnedObservable } from '../support/returned'
+import { messageOf } from '../support/system-error'
+import { isQueryScript, warn } from '../support/warning'
+import { ANSWER, type SendAnswer } from './event'
+import { type DataOf, type Message, type Outcome, type Parser, readerOf } from './parser'
+
+/** What {@link parse} does with a bad message. */
+export interface ParseOptions<M> {
+  /**
+   * Called for each message that is skipped, with a `SerfError` whose code is `INVALID_PAYLOAD`. To tell the sender of
+   * a query, return `message.respond(error.message)`. If `onError` fails, that is a warning. Default: a warning of the
+   * process, at most once a minute.
+   */
+  onError?: ((error: SerfError, message: M) => unknown) | undefined
+}
+
+/** In ms. */
+const WARNING_INTERVAL = 60_000
+
+/**
+ * Reads the payload of each user event, query or response, and emits a copy of the message with the result as `data`.
+ * A bad message is skipped and never ends the pipeline. The parser may be async, and messages keep their order. Values
+ * without a payload, such as acks and member events, are dropped. Completes, errors and unsubscribes with its source.
+ * @param parser A schema of zod, valibot, ArkType or another Standard Schema, which gets the payload as parsed JSON, or
+ *   `undefined` if it is empty. For other formats, a function that gets the message, and throws if it is invalid.
+ * @throws TypeError at the call for any other parser, and for an option that does not exist.
+ * @example
+ * stream('user:deploy')
+ *   .pipe(parse(({ text }) => new URL(text)))
+ *   .subscribe(({ data }) => console.log(data.hostname))
+ */
+export function parse<M extends Message, P extends Parser<M>>(
+  parser: P,
+  options: ParseOptions<NoInfer<M>> = {},
+): OperatorFunction<M, M & { data: DataOf<P> }> {
+  const read = readerOf<M>(parser, 'the parser of parse')
+  const warnRarely = rareWarnings()
+  const warnOfPayload: NonNullable<ParseOptions<M>['onError']> = (error, message) => {
+    warnRarely(`${error.message}. It is skipped; pass onError to see every bad message`)
+    // The agent would send the warning as the script's answer, unless the script fails.
+    if (isQueryScript() && 'respond' in message && !(ANSWER in message)) process.exitCode = 1
+  }
+  const { onError = warnOfPayload } = checkOptions(options, { onError: true }, 'the options of parse')
+  if (typeof onError !== 'function')
+    throw new TypeError(`the option onError must be a function, not ${shown(onError)}`)
+
+  const skip = (message: M & { [ANSWER]?: SendAnswer }, error: SerfError): Observable<never> => {
+    // `drain()` waits for `onError`, and after that no longer for this query.
+    const release = message[ANSWER]?.hold()
+    return defer(() => returnedObservable(onError(error, message)) ?? EMPTY).pipe(
+      ignoreElements(),
+      catchError((failure: unknown) => {
+        warnRarely(`onError has failed: ${messageOf(failure)}`)
+        return EMPTY
+      }),
+      finalize(() => release?.()),
+    )
+  }
+
+  return (source$) =>
+    defer(() =>
+      source$.pipe(
+        filter((message) => 'payload' in Object(message)),
+        concatMap(inOrder(read)),
+      ),
+    ).pipe(
+      mergeMap(([message, outcome]) =>
+        outcome.error ? skip(message, outcome.error) : [withData(message, outcome.data as DataOf<P>)],
+      ),
+    )
+}
+
+/**
+ * The function for `concatMap`. After the first promise, every result is a promise: `concatMap` works through queued
+ * messages by recursion if their results are synchronous, and a flood would fill the stack.
+ */
+function inOrder<M extends Message>(
+  read: (message: M) => Outcome | Promise<Outcome>,
+): (message: M) => [M, Outcome][] | Promise<[M, Outcome]> {
+  let isAsync = false
+  return (message) => {
+    const outcome = read(message)
+    if (!isAsync && !(outcome instanceof Promise)) return [[message, outcome]]
+    isAsync = true
+    return Promise.resolve(outcome).then((result) => [message, result])
+  }
+}
+
+/** Other subscribers get the same message, so it is copied. The prototype has `respond`, and sometimes `text`. */
+const withData = <M extends object, T>(message: M, data: T): M & { data: T } =>
+  Object.assign(Object.create(Object.getPrototypeOf(message) as object | null) as M, message, { data })
+
+function rareWarnings(): (text: string) => void {
+  let warnedAt = -Infinity
+  return (text) => {
+    if (Date.now() - warnedAt < WARNING_INTERVAL) return
+    warnedAt = Date.now()
+    warn(`parse: ${text}.`)
+  }
+}

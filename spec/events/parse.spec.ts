@@ -1,0 +1,264 @@
+import { inspect } from 'node:util'
+import { expectTypeOf } from 'expect-type'
+import { pack, unpack } from 'msgpackr'
+import { concatMap, from, mergeMap, NEVER, of, type OperatorFunction, pipe, Subject } from 'rxjs'
+import {
+  createClient,
+  ofQuery,
+  parse,
+  type Parser,
+  type QueryEvent,
+  respond,
+  type SerfError,
+  type UserEvent,
+} from 'serfx'
+import * as v from 'valibot'
+import { z } from 'zod'
+import { agentKinds, stopAll } from '../support/agents/agents'
+import { observe } from '../support/observe/recording'
+import { valueOf, valuesOf } from '../support/observe/values'
+import { recordWarnings } from '../support/observe/warnings'
+import { virtualClient } from '../support/peers/virtual-client'
+import { marbles } from '../support/time/marbles'
+import { settle } from '../support/time/settle'
+import { queryEvent } from '../support/wire/wire-records'
+
+const SCHEMAS = [
+  ['zod', z.object({ version: z.string() })],
+  ['valibot', v.object({ version: v.string() })],
+] as const
+const [[, Deploy]] = SCHEMAS
+
+const event = (text: string): UserEvent => ({
+  ...{ type: 'user', name: 'deploy', ltime: 1, coalesce: false },
+  ...{ payload: Buffer.from(text), text },
+})
+
+/** The data of these payloads, and the errors of the bad ones. */
+async function parsed(parser: Parser<UserEvent>, ...texts: string[]) {
+  const errors: SerfError[] = []
+  const messages = await valuesOf(
+    from(texts.map(event)).pipe(parse(parser, { onError: (error) => errors.push(error) })),
+  )
+  return { data: messages.map(({ data }) => data), errors }
+}
+
+describe.each(agentKinds)('parse, on $kind', ({ start }) => {
+  it.each(SCHEMAS)(
+    'reads events, queries and responses with %s, and skips the bad ones',
+    async (_, schema) => {
+      const agent = await start({ name: 'web-1' })
+      try {
+        using client = createClient({ port: agent.port })
+        const errors: string[] = []
+        const options = { onError: ({ code, message }: SerfError) => errors.push(`${code} ${message}`) }
+        const events = observe(client.stream('user:deploy').pipe(parse(schema, options)))
+        observe(
+          client.stream('query:echo').pipe(
+            parse(schema, options),
+            respond(({ data }) => JSON.stringify(data)),
+          ),
+        )
+        observe(
+          client.stream('query:own').pipe(
+            parse(schema),
+            mergeMap((query) => query.respond(query.data.version)),
+          ),
+        )
+        const utf16 = Buffer.from('\ufeff{"version":"3"}\r\n', 'utf16le')
+        for (const payload of ['', '{"version":"1"}', '{', '{"version":2}', Buffer.of(0xff, 0), utf16])
+          await valueOf(client.event('deploy', payload, { coalesce: false }))
+        expect((await events.reaches(2)).map(({ data, name }) => `${name} ${data.version}`)).toEqual([
+          'deploy 1',
+          'deploy 3',
+        ])
+        expect(errors).toEqual([
+          expect.stringMatching(/^INVALID_PAYLOAD the event "deploy" has an invalid payload: .*is empty/),
+          expect.stringMatching(/it is not JSON/),
+          expect.stringMatching(/payload: version: .*string/),
+          expect.stringMatching(/it is not JSON/),
+        ])
+
+        const echo$ = client.query('echo', '{"version":"4"}', { until: 'everyone' }).pipe(parse(schema))
+        expect(await valueOf(echo$)).toMatchObject({ from: 'web-1', data: { version: '4' } })
+        expect((await valueOf(client.ask('web-1', 'own', '{"version":"5"}'))).text).toBe('5')
+      } finally {
+        await stopAll(agent)
+      }
+    },
+  )
+})
+
+describe('parse', () => {
+  const values = { a: event('{"version":"1"}'), x: event('bad'), k: { type: 'ack' } as never }
+  const results = { a: { ...values.a, data: { version: '1' } } }
+
+  it.each([
+    ['-', '-'],
+    ['-|', '-|'],
+    ['-a-x-k-a-|', '-a-----a-|'],
+    ['-a-#', '-a-#'],
+  ])('turns %s into %s, for each subscriber', (given, expected) => {
+    marbles(({ cold, expectObservable }) => {
+      const parsed$ = cold(given, values).pipe(parse(Deploy, { onError: () => undefined }))
+      for (let count = 0; count < 2; count++) expectObservable(parsed$).toBe(expected, results)
+      expectObservable(parsed$, '^!').toBe('-')
+    })
+    expect(values.a).not.toHaveProperty('data')
+  })
+
+  it('gives a schema undefined for an empty payload', async () => {
+    expect((await parsed(z.number().default(7), '', '\n', '1')).data).toEqual([7, 7, 1])
+  })
+
+  it('takes a function of the message for other formats', async () => {
+    const packed = { ...event(''), payload: pack({ version: 1 }) }
+    const { data } = await valueOf(of(packed).pipe(parse(({ payload }) => unpack(payload) as unknown)))
+    expect(data).toEqual({ version: 1 })
+  })
+
+  it('prefers the schema if it is a function too, as those of ArkType are', async () => {
+    const callable = Object.assign(() => 'called', { '~standard': Deploy['~standard'] })
+    expect((await parsed(callable, '{"version":"1"}')).data).toEqual([{ version: '1' }])
+  })
+
+  it('keeps the order with an async parser, also if a flood waits behind one message', async () => {
+    const slow = z.number().refine(async (number) => (await settle(), number > 0))
+    expect(await parsed(slow, '3', '0', '"a"', '1')).toMatchObject({ data: [3, 1], errors: [{}, {}] })
+    const firstIsSlow = ({ text }: UserEvent) => (text === '0' ? settle().then(() => text) : text)
+    const flood = Array.from({ length: 20_000 }, (_, index) => String(index))
+    expect((await parsed(firstIsSlow, ...flood)).data).toEqual(flood)
+  })
+
+  it.each<[string, Parser<UserEvent>, string, RegExp]>([
+    ['JSON', Deploy, 'hunter2', /it is not JSON/],
+    ['JSON in a function', ({ text }) => JSON.parse(text) as unknown, '{"a":hunter2}', /it is not JSON/],
+    [
+      'valibot',
+      v.object({ ports: v.array(v.number()) }),
+      '{"ports":[1,"hunter2"]}',
+      /ports\.1: .*Expected number$/,
+    ],
+    [
+      'valibot',
+      v.object({ mail: v.pipe(v.string(), v.email()) }),
+      '{"mail":"hunter2"}',
+      /mail: Invalid email$/,
+    ],
+    ['zod', z.strictObject({}), '{"hunter2":1}', /Unrecognized key/],
+    ['zod', z.enum(['on', 'off']), '"hunter2"', /expected one of "on"\|"off"/],
+    ['zod', z.array(z.number()), `[${'"hunter2",'.repeat(40)}1]`, /2: .*received string; and 37 more$/],
+    ['zod in a function', ({ text }) => z.number().parse(text), 'hunter2', /expected number/],
+    ['msgpackr', ({ payload }) => unpack(payload) as unknown, '\u0001hunter2', /end of buffer/],
+    ['a rejection', ({ text }) => Promise.reject(new Error(`no user '${text}'`)), 'hunter2', /no user …$/],
+  ])('says what is wrong, and does not quote the payload: %s', async (_, parser, payload, reason) => {
+    const [error] = (await parsed(parser, payload)).errors
+    expect(error?.message).toMatch(reason)
+    expect(inspect(error)).not.toContain('hunter2')
+  })
+
+  it('keeps line ends of a name or a key out of its error', async () => {
+    const { errors } = await parsed(z.record(z.string(), z.number()), '{"a\\nb\\u001b":"x"}')
+    expect(errors[0]?.message).not.toMatch(/\p{Cc}/u)
+  })
+
+  it('without onError warns once a minute', () => {
+    using warnings = recordWarnings()
+    jest.useFakeTimers()
+    const events$ = new Subject<UserEvent>()
+    const seen = observe(events$.pipe(parse(Deploy)))
+    for (let second = 0; second < 100; second++) {
+      events$.next(event('bad'))
+      jest.advanceTimersByTime(1_000)
+    }
+    jest.useRealTimers()
+    expect(warnings.messages).toEqual(
+      Array(2).fill(expect.stringMatching(/^parse: the event "deploy" .*onError/)),
+    )
+    expect(seen.ended).toBe(false)
+  })
+
+  it.each([
+    ['throws', () => JSON.parse('') as unknown],
+    ['rejects', () => Promise.reject(new Error('no'))],
+  ])('goes on if onError %s, with a warning', async (_, onError) => {
+    using warnings = recordWarnings()
+    const seen = await valuesOf(of(values.x, values.a).pipe(parse(Deploy, { onError })))
+    expect(seen).toEqual([results.a])
+    expect(warnings.messages).toEqual([expect.stringContaining('onError has failed')])
+  })
+
+  it.each([undefined, {}, 'json'])('refuses the parser %j at the call', (parser) => {
+    expect(() => parse(parser as never)).toThrow(/must be a Standard Schema.* or a function/)
+  })
+
+  it('infers the type of data, and keeps that of the message', () => {
+    const { client } = virtualClient()
+    const Port = v.pipe(v.string(), v.transform(Number))
+    client.stream('user').pipe(
+      parse(Port),
+      concatMap(({ data, coalesce }) => {
+        expectTypeOf(data).toEqualTypeOf<number>()
+        expectTypeOf(coalesce).toEqualTypeOf<boolean>()
+        return NEVER
+      }),
+    )
+    client.query('q').pipe(
+      parse(({ from }) => Promise.resolve([from])),
+      concatMap(({ data }) => {
+        expectTypeOf(data).toEqualTypeOf<string[]>()
+        return NEVER
+      }),
+    )
+    const answer = pipe(
+      ofQuery('deploy'),
+      parse(Deploy),
+      respond(({ data }) => data.version),
+    )
+    // @ts-expect-error A member event has no payload.
+    client.stream('member-join').pipe(parse(Deploy))
+    expect(answer).toBeInstanceOf(Function)
+  })
+})
+
+describe('drain with parse', () => {
+  async function draining(payload: string, pipeline: OperatorFunction<QueryEvent, unknown>) {
+    const { agent, client } = virtualClient()
+    observe(pipeline(client.stream('query')))
+    await settle()
+    agent.emit({ ...(queryEvent(1) as object), Payload: Buffer.from(payload) })
+    await settle()
+    const drained = observe(client.drain())
+    await settle()
+    return {
+      drained,
+      answers: () => agent.asked('respond').map(({ body }) => String((body as { Payload: Buffer }).Payload)),
+    }
+  }
+
+  it('waits for a query that is still being parsed, and for its answer', async () => {
+    let finish: (version: string) => void = () => undefined
+    const slow = () => new Promise<string>((resolve) => (finish = resolve))
+    const { drained, answers } = await draining('x', (queries$) =>
+      queries$.pipe(
+        parse(slow),
+        respond(({ data }) => data),
+      ),
+    )
+    expect(drained.ended).toBe(false)
+    finish('1')
+    await drained.ends()
+    expect(answers()).toEqual(['1'])
+  })
+
+  it('does not wait for a bad query, which onError can answer', async () => {
+    const skipped = await draining('x', (queries$) =>
+      queries$.pipe(parse(Deploy, { onError: () => undefined })),
+    )
+    expect(skipped.drained.completed).toBe(true)
+    const told = await draining('x', (queries$) =>
+      queries$.pipe(parse(Deploy, { onError: ({ code }, query) => query.respond(code) })),
+    )
+    expect(told.answers()).toEqual(['INVALID_PAYLOAD'])
+  })
+})
