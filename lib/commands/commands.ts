@@ -353,7 +353,7 @@ export interface GatherCommand {
   <P extends Parser<QueryResponse>>(
     name: string,
     payload: Payload | undefined,
-    options: GatherOptions & { parse: P },
+    options: Omit<GatherOptions, 'parse'> & { parse: P },
   ): Observable<Gathered<DataOf<P>>>
   (
     name: string,
