@@ -63,6 +63,15 @@ describe('queries of a TestAgent', () => {
     await expect(agent.query('x'.repeat(2000))).rejects.toThrow(RangeError)
   })
 
+  it('of other nodes refuse a second answer as a duplicate, not as too late', async () => {
+    using received = await listening(connection, connection.stream('query'))
+    const answer = agent.query('load', '', { timeout: 20_000 })
+    const query = await received.find('the query')
+    await valuesOf(query.respond('first'))
+    expect(await answer).toMatchObject({ text: 'first' })
+    await expect(valuesOf(query.respond('second'))).rejects.toMatchObject({ reason: 'ALREADY_ANSWERED' })
+  })
+
   it('get one answer of the own node, from its handler or from a client', async () => {
     agent.onQuery('who', ({ node }) => (node === 'self' ? 'its handler' : undefined))
     using stream = await listening(connection, connection.stream('query:who').pipe(respond(() => 'a client')))

@@ -208,7 +208,10 @@ export class AgentNode implements ClusterAgent {
     const end$ = merge(timer(timeout), this.stopped$).pipe(map(() => undefined))
     const outcome = firstValueFrom(merge(answer$, end$))
     this.deliver(query)
-    return outcome.finally(() => (query.ended = true))
+    const answer = await outcome
+    // An answer does not end the query: other programs of the node must learn that it has been answered already.
+    query.ended = answer === undefined
+    return answer
   }
 
   private deliver(event: AgentEvent): void {
