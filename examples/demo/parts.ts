@@ -7,11 +7,15 @@ import {
   merge,
   type Observable,
   repeat,
+  Subject,
   switchMap,
+  take,
   toArray,
 } from 'rxjs'
-import { type Client, memberChanges, respond } from 'serfx'
+import { type Client, memberChanges, parse, respond } from 'serfx'
+import { z } from 'zod'
 import { bar } from '../terminal/bar'
+import { hostAndPort } from '../terminal/host-and-port'
 import { table } from '../terminal/table'
 
 /** An agent of the demo, with a client of its own. */
@@ -38,7 +42,7 @@ const members: Part = {
       map((list) => {
         const rows = list.map(({ name, addr, port, status, tags }) => [
           name,
-          `${addr}:${port}`,
+          hostAndPort(addr, port),
           status,
           `${tags['role'] ?? ''}, ${tags['zone'] ?? ''}`,
         ])
@@ -51,7 +55,7 @@ const query: Part = {
   title: 'A query that every agent answers',
   code: [
     "stream('query:upcase').pipe(respond(({ text }) => `${text.toUpperCase()} number ${number}`))",
-    "query('upcase', 'hello', { until: 'everyone' })",
+    "gather('upcase', 'hello', { retries: 5 })",
   ],
   run: (agents) => {
     const handlers$ = agents.map(({ client }, index) =>
@@ -60,27 +64,36 @@ const query: Part = {
         ignoreElements(),
       ),
     )
-    const answers$ = agents[0].client.query('upcase', 'hello', { until: 'everyone' }).pipe(
-      map(({ from: name, text }) => `${name} answers ${text}`),
-      toArray(),
-      // Serf sends an answer once, and it can get lost. Then ask again.
-      repeat(),
-      first((lines) => lines.length === agents.length),
-    )
+    // Serf sends an answer only once, and it can get lost. With `retries`, `gather` then asks that node again.
+    const answers$ = agents[0].client
+      .gather('upcase', 'hello', { retries: 5 })
+      .pipe(map(({ values }) => Array.from(values, ([name, { text }]) => `${name} answers ${text}`)))
     return merge(...handlers$, afterStreams(agents, answers$)).pipe(first())
   },
 }
 
+const Deploy = z.object({ version: z.string() })
+
 const event: Part = {
-  title: 'An event that is sent through one agent and received through another',
-  code: ["stream('user:deploy')", "event('deploy', 'v1.2.3', { coalesce: false })"],
+  title: 'Events with a typed payload: a bad one is skipped, and a good one arrives from another agent',
+  code: [
+    'const Deploy = z.object({ version: z.string() })',
+    "stream('user:deploy').pipe(parse(Deploy, { onError }))",
+    `event('deploy', '{"version":123}'), event('deploy', '{"version":"v1.2.3"}')`,
+  ],
   run: (agents) => {
-    const sender = agents[agents.length - 1] ?? agents[0]
-    const received$ = agents[0].client
-      .stream('user:deploy')
-      .pipe(map(({ name, text }) => [`${name}: ${text}`]))
-    const sent$ = sender.client.event('deploy', 'v1.2.3', { coalesce: false }).pipe(ignoreElements())
-    return merge(received$, afterStreams(agents, sent$)).pipe(first())
+    const [{ client: receiver }] = agents
+    const sender = agents.at(-1)?.client ?? receiver
+    const skipped$ = new Subject<string>()
+    const received$ = receiver.stream('user:deploy').pipe(
+      parse(Deploy, { onError: ({ message }) => skipped$.next(`skipped: ${message}`) }),
+      map(({ name, data }) => `${name}: ${data.version}`),
+    )
+    const sent$ = merge(
+      receiver.event('deploy', '{"version":123}', { coalesce: false }),
+      sender.event('deploy', '{"version":"v1.2.3"}', { coalesce: false }),
+    ).pipe(ignoreElements())
+    return merge(skipped$, received$, afterStreams(agents, sent$)).pipe(take(2), toArray())
   },
 }
 

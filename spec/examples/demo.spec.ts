@@ -34,6 +34,7 @@ describe('demo.ts', () => {
     for (const name of ['ada', 'bert', 'cleo'])
       expect(lines).toContainEqual(expect.stringMatching(new RegExp(`^ +${name} +127.0.0.1:\\d+ +alive`)))
     expect(lines).toContain('    deploy: v1.2.3')
+    expect(lines).toContainEqual(expect.stringMatching(/^ +skipped: .*version: .*expected string/))
     const answers = lines.filter((line) => line.includes(' answers ')).sort()
     expect(answers).toEqual([
       '    ada answers HELLO number 1',
