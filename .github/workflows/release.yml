@@ -1,0 +1,66 @@
+# Publishes the version of a tag to npm. CONTRIBUTING.md has the steps of a release.
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+jobs:
+  pack:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - name: Refuse a tag that is not the package's version
+        run: |
+          version=$(node -p 'require("./package.json").version')
+          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "::error::The tag is $GITHUB_REF_NAME, but package.json has the version $version."
+            exit 1
+          fi
+      - run: npm ci
+      # npm rejects provenance that comes from another repository than the one in package.json.
+      - name: Write the repository's address into package.json
+        run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+      - run: npm pack
+      - uses: actions/upload-artifact@v7
+        with:
+          name: package
+          path: serfx-*.tgz
+          if-no-files-found: error
+
+  test:
+    needs: pack
+    uses: ./.github/workflows/ci.yml
+
+  # Only this job may publish, so it installs nothing and runs no code from the repository.
+  publish:
+    needs: [pack, test]
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      id-token: write
+    steps:
+      # Trusted publishing needs npm 11.5.1 or later, which comes with Node 24.
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          registry-url: https://registry.npmjs.org
+      - uses: actions/download-artifact@v8
+        with:
+          name: package
+      - name: Publish with provenance
+        run: npm publish ./serfx-*.tgz --provenance --access public --tag "$DIST_TAG"
+        env:
+          # `npm install serfx` must not get a prerelease, such as v2.0.0-rc.1.
+          DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}
+          # Only for the first release, because trusted publishing can only be set up for a package that exists.
+          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
