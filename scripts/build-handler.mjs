@@ -4,6 +4,7 @@ import { build } from 'esbuild'
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
+import { noticesFor } from './build-notices.mjs'
 
 const MAX_BYTES = 56 * 1024
 /** The errors, and modules of Node that cost no time, because Node has loaded them before the script begins. */
@@ -11,10 +12,6 @@ const MAY_REQUIRE = ['../errors.js', 'node:buffer', 'node:fs', 'node:util']
 
 const require = createRequire(import.meta.url)
 const rxjs = dirname(require.resolve('rxjs/package.json'))
-
-const banner = `\
-/* Contains parts of rxjs ${require('rxjs/package.json').version}: Copyright (c) 2015-2018 Google, Inc., Netflix, Inc.,
-   Microsoft Corp. and contributors, Apache License 2.0. */`
 
 /**
  * Code that is added to modules of the bundled rxjs, so that it works together with the rxjs of the user's program.
@@ -53,12 +50,11 @@ export async function bundleHandler(folder) {
     // esbuild can remove unused code only from ES modules, and by default it would take the CommonJS files of rxjs.
     alias: { rxjs: join(rxjs, 'dist/esm/index.js') },
     plugins: [shareErrors, connectToOtherRxjs],
-    banner: { js: banner },
     metafile: true,
     write: false,
   })
   // Removes the comments in which esbuild names each source file.
-  const text = (outputFiles[0]?.text ?? '').replace(/^\/\/ \S+\n/gm, '')
+  const text = noticesFor(metafile) + (outputFiles[0]?.text ?? '').replace(/^\/\/ \S+\n/gm, '')
   const required = Object.values(metafile.outputs).flatMap(({ imports }) => imports)
   checkLoadTime(text, required)
   for (const file of readdirSync(folder)) if (file.endsWith('.js')) rmSync(join(folder, file))

@@ -1,9 +1,10 @@
 // Copies the parts of msgpackr that serfx uses into dist/. As a dependency, msgpackr would also install its native
 // part, which serfx never calls. Package managers warn of the install script of that part, and pnpm fails.
 import { build } from 'esbuild'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
+import { noticesFor } from './build-notices.mjs'
 
 const folder = dirname(dirname(createRequire(import.meta.url).resolve('msgpackr')))
 
@@ -12,9 +13,7 @@ const folder = dirname(dirname(createRequire(import.meta.url).resolve('msgpackr'
  * @param {'cjs' | 'esm'} format
  */
 async function bundled(format) {
-  const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  const licence = readFileSync(join(folder, 'LICENSE'), 'utf8').trim()
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     stdin: { contents: `export { addExtension, Packr } from './pack.js'`, resolveDir: folder },
     bundle: true,
     platform: 'node',
@@ -23,11 +22,10 @@ async function bundled(format) {
     minify: true,
     // With `Function`, msgpackr would compile code for some records at run time.
     define: { Function: 'undefined' },
-    // Bundlers keep comments that begin with `/*!`.
-    banner: { js: `/*! Parts of msgpackr ${version}.\n\n${licence}\n*/` },
+    metafile: true,
     write: false,
   })
-  return outputFiles[0]?.text ?? ''
+  return noticesFor(metafile) + (outputFiles[0]?.text ?? '')
 }
 
 /** @param {string} file Of the CommonJS build. */

@@ -3,19 +3,21 @@
 import { buildSync } from 'esbuild'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { noticesFor } from './build-notices.mjs'
 
 function bundled() {
-  const { outputFiles } = buildSync({
+  const { outputFiles, metafile } = buildSync({
     entryPoints: [join(import.meta.dirname, '../lib/jobs/supervisor.ts')],
     bundle: true,
     platform: 'node',
     format: 'cjs',
     target: 'node20.19',
     minify: true,
+    metafile: true,
     write: false,
   })
   // Node, Bun and Deno all have getBuiltinModule, but not all of them have `require` in a program given as text.
-  return `(require=>{${outputFiles[0]?.text.trim()}})(process.getBuiltinModule)`
+  return `${noticesFor(metafile)}(require=>{${outputFiles[0]?.text.trim()}})(process.getBuiltinModule)`
 }
 
 /** The function that replaces the one in `lib/jobs/supervisor-program`. */
