@@ -80,10 +80,22 @@ function messageSize(value: Value): number {
 function sizeOf(value: Value): number {
   if (value === null || typeof value === 'boolean') return 1
   if (typeof value === 'number') return integerSize(value)
-  if (typeof value === 'string') return sizeOf(exactBytes(value))
-  if (Buffer.isBuffer(value)) return headerSize(value.length, 32) + value.length
-  const entries = Array.isArray(value) ? value.map((entry) => [entry]) : Object.entries(value)
-  return entries.flat().reduce<number>((sum, entry) => sum + sizeOf(entry), headerSize(entries.length, 16))
+  if (typeof value === 'string' || Buffer.isBuffer(value)) {
+    const length = typeof value === 'string' ? textSize(value) : value.length
+    return headerSize(length, 32) + length
+  }
+  if (Array.isArray(value))
+    return value.reduce<number>((sum, entry) => sum + sizeOf(entry), headerSize(value.length, 16))
+  const entries = Object.entries(value)
+  return entries.reduce(
+    (sum, [key, entry]) => sum + sizeOf(key) + sizeOf(entry),
+    headerSize(entries.length, 16),
+  )
+}
+
+/** The number of bytes of a text. Most texts are ASCII, and need not be encoded for this. */
+export function textSize(text: string): number {
+  return Buffer.byteLength(text) === text.length ? text.length : exactBytes(text).length
 }
 
 /** @param shortBelow A length below this number fits into the first byte. */

@@ -1,6 +1,5 @@
 import { firstValueFrom, map, merge, Subject, type Subscription, takeUntil, timer } from 'rxjs'
 import { MAX_TIMEOUT, shown } from '../../support/arguments'
-import { exactBytes } from '../../support/exact-text'
 import type { MemberEventType } from '../../events/event'
 import type { Member } from '../../members/member'
 import type { Coordinate } from '../../members/rtt'
@@ -11,7 +10,7 @@ import { Handlers } from './handlers'
 import { AgentLog } from './log'
 import { completeMember, defaultMember, gossipAddress } from '../members'
 import type { ResolvedTestAgentOptions } from '../options'
-import { eventSize, type QueryMessage } from '../sizes'
+import { eventSize, type QueryMessage, textSize } from '../sizes'
 import { type CapturedAnswer, contentOf, PING, PendingQuery } from './pending-query'
 
 /** How many ms the other agents need to notice that an agent has stopped. Real agents need 4,000 to 6,000. */
@@ -157,7 +156,7 @@ export class AgentNode implements ClusterAgent {
   /** Fires a user event. Returns the reason if Serf refuses it. Source: serf 0.9.4, serf/serf.go, `UserEvent`. */
   fire(name: string, payload: Buffer | null, coalesce: boolean): string | undefined {
     const limit = this.options.userEventSizeLimit
-    if (exactBytes(name).length + (payload?.length ?? 0) > limit) {
+    if (textSize(name) + (payload?.length ?? 0) > limit) {
       return `user event exceeds configured limit of ${limit} bytes before encoding`
     }
     if (eventSize({ name, payload, ltime: this.visibleCluster.eventTime }) > limit) {
