@@ -9,10 +9,9 @@ import {
   ReflectionKind,
   SignatureReflection,
   TypeParameterReflection,
-  TypeScript as ts,
 } from 'typedoc'
 
-/** @import { Context, DeclarationReflection, ProjectReflection } from 'typedoc' */
+/** @import { Context, DeclarationReflection, ProjectReflection, TypeScript as ts } from 'typedoc' */
 
 const WITH_COMMANDS = ['Commands', 'Client', 'Connection']
 
