@@ -7,15 +7,15 @@
 export type ErrorReason = 'TOO_LARGE' | 'ALREADY_ANSWERED' | 'RECEIVED' | 'NOT_RECEIVED'
 
 /**
- * The base of all errors of serfx; five kinds extend it. Distinguish them by class or, across copies of the package, by
- * `code`. Each message names the command, the address if there is one, and what to do. No message contains a key.
- * `cause` is the underlying error, if there is one.
+ * The base class of serfx's errors, with five subclasses. Tell them apart by class, or by `code` if your program has
+ * several copies of the package. The message names the command, the address if there is one, and what to do. It never
+ * contains a key. `cause` is the underlying error, if any.
  */
 export class SerfError extends Error {
   override readonly name: string = 'SerfError'
   /** A detail that the `code` does not give, if there is one. */
   declare readonly reason?: ErrorReason
-  /** `true` if the command was never sent. Then no agent has carried it out, and you can safely repeat it. */
+  /** `true` if the command was never sent, so no agent has carried it out and you can safely retry it. */
   declare readonly notSent?: true
 
   constructor(
@@ -29,7 +29,7 @@ export class SerfError extends Error {
   }
 }
 
-/** The codes of {@link RpcError}: one for each known error text of Serf, and `AGENT_ERROR` for any other. */
+/** The codes of {@link RpcError}: one for each of Serf's known error messages, and `AGENT_ERROR` for any other. */
 export type RpcErrorCode =
   | 'AUTH_REQUIRED'
   | 'INVALID_AUTH_TOKEN'
@@ -44,14 +44,13 @@ export type RpcErrorCode =
 export class RpcError extends SerfError {
   override readonly name = 'RpcError'
   override readonly code: RpcErrorCode
-  /** The command, as the wire names it: `members-filtered`. */
+  /** The command's name in Serf's protocol, such as `members-filtered`. */
   readonly command: string
   /** The sequence number of the request. */
   readonly seq: number
   /**
    * The body that the agent sent with the error: a `KeyReport` for the key commands, the number of nodes reached for
-   * `join`, else `undefined`. The property is not enumerable, so that logs of the error do not show the keys in a
-   * `KeyReport`.
+   * `join`, and otherwise `undefined`. It is not enumerable, so logging the error does not reveal any keys.
    */
   declare readonly body: unknown
 
@@ -69,8 +68,8 @@ export class RpcError extends SerfError {
 }
 
 /**
- * The connection could not be made, or it ended. `code` is the error code of the system (`ECONNREFUSED`, `ENOTFOUND`,
- * ...) if connecting failed, `CONNECTION_LOST` if an open connection ended, and `CLOSED` after `close()`, `drain()` or
+ * The connection could not be made, or has ended. `code` is the system's error code (`ECONNREFUSED`, `ENOTFOUND`, ...)
+ * if connecting failed, `CONNECTION_LOST` if an open connection ended, and `CLOSED` after `close()`, `drain()` or
  * `leave()`.
  */
 export class ConnectionError extends SerfError {

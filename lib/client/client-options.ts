@@ -16,45 +16,48 @@ import {
 import type { BackoffLimits } from './reconnecting/backoff'
 
 /**
- * How to reconnect after a loss. The pause before each attempt is random, from 0 to a limit that doubles with each
- * attempt. The pause is never longer than a third of `timeout`, so that a command that waits can still be sent.
+ * How to reconnect when the connection is lost. The delay before each attempt is random, between 0 and a limit that
+ * doubles each time. It is never longer than a third of `timeout`, so that a waiting command can still be sent.
  */
 export interface ReconnectOptions {
-  /** Milliseconds: the limit before the first attempt. Default: 100. */
+  /** The longest delay before the first attempt, in ms. Default: 100. */
   initialDelay?: number | undefined
-  /** Milliseconds: the largest limit. Default: 10,000. */
+  /** The longest delay before any attempt, in ms. Default: 10,000. */
   maxDelay?: number | undefined
   /**
-   * The client gives up after this many failed attempts to reconnect. Then all waiting commands and streams fail.
-   * Attempts after a pause that was shortened for `timeout` count less, so the client keeps trying for as long as it
-   * would with full pauses. Default: no limit. 0 means `reconnect: false`.
+   * After this many failed attempts, the client gives up, and all waiting commands and streams fail. An attempt counts
+   * less if its delay was shortened for `timeout`, so the client keeps trying for as long as it would with full delays.
+   * Default: no limit. 0 is the same as `reconnect: false`.
    */
   maxRetries?: number | undefined
 }
 
-/** How a client connects to an agent, and what the client does when the connection fails. */
+/** How a client connects to an agent, and what it does when the connection fails. */
 export interface ClientOptions extends ConnectionOptions {
   /**
-   * Addresses of agents, `host:port` each (a host alone has port 7373), instead of `host`, `port` and `$SERF_RPC_ADDR`.
-   * They are tried in this order.
+   * The addresses of several agents, which are tried in this order. Each is `host:port`, or just a host for port 7373.
+   * They take the place of `host`, `port` and `$SERF_RPC_ADDR`.
    */
   addresses?: readonly string[] | undefined
-  /** How to reconnect. `false`: a loss fails all running calls, and the next subscription connects again. */
+  /**
+   * How to reconnect. With `false`, all running calls fail when the connection is lost, and the next subscription
+   * connects again.
+   */
   reconnect?: false | ReconnectOptions | undefined
   /**
    * Milliseconds of silence after which the client sends a small command to check the connection. If nothing arrives
    * for as long again, the connection counts as lost. An agent answers in order, so choose more than your slowest
-   * command takes. Default: 0. Then the client sends no such command, and only notices a dead connection while another
-   * command waits for its reply, after 7 to 14 s.
+   * command takes. Default: 0, which turns the heartbeat off. The client then only notices a dead connection while a
+   * command is waiting for its reply, after 7 to 14 s.
    */
   heartbeat?: number | undefined
-  /** Whether to watch the agent's log, over another connection, for dropped events. Default: false. */
+  /** Whether to watch the agent's log for dropped events, over a second connection. Default: false. */
   watchDrops?: boolean | undefined
   /**
-   * Whether to try again if the first attempt to connect fails. Meanwhile, commands wait up to their `timeout`.
-   * Streams, monitors, memberships and `keepTags` wait without a time limit, until `maxRetries` more attempts have
-   * failed. Cannot be combined with `reconnect: false`. Default: false. Then all waiting commands and streams fail with
-   * the first attempt.
+   * Whether to retry if the first attempt to connect fails. Meanwhile, commands wait up to their `timeout`. Streams,
+   * monitors, memberships, `keepTags` and `self` wait without a time limit, until `maxRetries` more attempts have
+   * failed. It cannot be combined with `reconnect: false`. Default: false, so everything that is waiting fails with the
+   * first attempt.
    */
   waitOnFirstConnect?: boolean | undefined
 }

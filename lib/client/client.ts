@@ -38,13 +38,13 @@ interface Runtime {
 }
 
 /**
- * A client that outlives its agent. `createClient()` makes one, and so does `new Client()`. It connects at the first
- * subscription, shares one connection among all subscriptions, reconnects after a loss, and never keeps an idle process
- * alive.
+ * A long-lived client that survives restarts of its agent. Create one with `createClient()` or `new Client()`. It
+ * connects at the first subscription, shares one connection among all subscriptions, reconnects when that is lost, and
+ * never keeps an idle process alive.
  *
- * After a loss, streams and monitors go on. Reads are sent again until their `timeout` has passed. Any other command
- * that was in flight errors with `ConnectionError`, because the agent may have carried it out. See
- * [What happens when things fail](../../docs/reliability.md).
+ * Streams and monitors continue after a reconnect, and commands that only read are retried until their `timeout` has
+ * passed. Any other command that was in flight fails with `ConnectionError`, because the agent may already have carried
+ * it out. See [what happens when things fail](../../docs/reliability.md).
  */
 export class Client extends Commands {
   private readonly options: ResolvedClientOptions
@@ -56,16 +56,17 @@ export class Client extends Commands {
   private readonly tagParts: KeepTagsParts
 
   /**
-   * Emits the current status of the connection (replayed), then each change, and completes after `closed`. Never
-   * errors. Subscribing neither connects nor keeps the process alive.
+   * Emits the current status of the connection, then each change, and completes after `closed`. It never fails.
+   * Subscribing neither connects nor keeps the process alive.
    * @example
    * status$.subscribe((status) => console.log(status))
    */
   readonly status$: Observable<ClientStatus>
 
   /**
-   * Why there is no connection: the error of the latest loss, or of the latest attempt to connect. After the client has
-   * ended, it is the error of all later calls. `undefined` while the client is connected, and before the first attempt.
+   * Why there is no connection: the error with which it was lost, or that of the latest attempt to connect. Once the
+   * client has ended, this is the error that all later calls fail with. It is `undefined` while the client is
+   * connected, and before the first attempt.
    * @example
    * status$.subscribe((status) => console.log(status, client.lastError?.message ?? ''))
    */
@@ -74,10 +75,10 @@ export class Client extends Commands {
   }
 
   /**
-   * Emits when streams with subscribers may have missed events: after each reconnect, as soon as the agent has accepted
-   * the streams again. With `watchDrops`, `gaps$` also emits when the agent's log reports dropped events. Hot: earlier
-   * gaps are not repeated. Completes when the client is closed; never errors. Subscribing neither connects nor keeps
-   * the process alive.
+   * Emits when your streams may have missed events: after each reconnect, as soon as the agent has accepted them again.
+   * With `watchDrops`, it also emits when the agent's log reports dropped events. You only get the gaps that occur
+   * after you subscribe. It completes when the client is closed, and never fails. Subscribing neither connects nor
+   * keeps the process alive.
    * @example
    * gaps$.subscribe(({ reason, at }) =>
    *   console.warn(`events may be missing (${reason}) at ${at.toISOString()}`),
@@ -86,8 +87,8 @@ export class Client extends Commands {
   readonly gaps$: Observable<Gap>
 
   /**
-   * Emits when `drain()`, `close()` or `leave()` begins to end the client, and completes. Replayed. Use it to end the
-   * loops of your program. Subscribing neither connects nor keeps the process alive.
+   * Emits when `drain()`, `close()` or `leave()` begins to end the client, and completes. Late subscribers get the
+   * value too. Use it to stop your program's loops. Subscribing neither connects nor keeps the process alive.
    * @example
    * interval(10_000).pipe(takeUntil(draining$), switchMap(stats)).subscribe()
    */
@@ -143,17 +144,17 @@ export class Client extends Commands {
   }
 
   /**
-   * Emits a map of all members by name, as the agent lists them, and a new map after each change: at most one per
-   * 50 ms. An emitted map never changes. A member that has not changed is the same object in the next map.
+   * Emits a map of all members by name, as the agent lists them, and a new map after each change, at most every 50 ms.
+   * A map never changes once it is emitted, and an unchanged member is the same object in the next one.
    *
-   * Shared and replayed: all subscribers with the same options share one stream and one list, and a late subscriber
-   * gets the current map at once. Completes when the client is closed. It fails for the same reasons as `stream` and
-   * `members`. While the agent is down, the last map remains, and a new subscriber gets it at once. If the client has
-   * never had a map, it waits for the agent.
+   * Nothing is sent until you subscribe. All subscribers with the same options share one stream and one list, and a
+   * late one gets the current map at once. It completes when the client is closed, and fails for the same reasons as
+   * `stream` and `members`. While the agent is down, the last map stays, and new subscribers still get it at once. If
+   * the client has never had a map, it waits for the agent.
    *
    * An agent that has just restarted lists only itself until it has rejoined its cluster. So after a reconnect, alive
    * members stay in the map for `rejoinGrace` ms even if the agent does not list them.
-   * @throws RangeError for a time below 0; TypeError for an option that does not exist.
+   * @throws RangeError for a negative time; TypeError for an unknown option.
    * @example
    * membership().subscribe((members) => console.log(members.get('web-1')?.status))
    */
@@ -161,23 +162,28 @@ export class Client extends Commands {
     this.memberships.of(options)
 
   /**
-   * Finds alive members by host name: `NODE.node.serf` is one member, and `VALUE.TAG.serf` all members with this tag,
-   * in random order. Case does not matter. All other names go to `dns.lookup` of Node, which has the same arguments.
-   * For members, the option `hints` has no effect. It fails with `ENOTFOUND` if no alive member has the name. While the
-   * agent is down, and after the client has ended, it uses the last known members.
+   * Resolves host names to alive members: `NODE.node.serf` is one member, and `VALUE.TAG.serf` is all members with this
+   * tag, in random order. Case does not matter. It takes the same arguments as Node's `dns.lookup`, and passes all
+   * other names on to it. The `hints` option has no effect on members.
+   *
+   * It fails with `ENOTFOUND` if no alive member has the name. While the agent is down, and after the client has ended,
+   * it uses the last known members.
    * @example
    * http.get('http://api.role.serf:8080/health', { lookup }, (response) => console.log(response.statusCode))
    */
   readonly lookup: typeof dns.lookup
 
   /**
-   * Emits a list of the alive members by their estimated round trip from a node, the nearest first, and completes. The
-   * list includes the node itself if it is alive, but no members without a coordinate. The list is empty if the node is
-   * unknown or has no coordinate. Cold: each subscription asks the agent. Unsubscribing drops the replies. Errors as
-   * `stats`, `members` and `getCoordinate` do.
-   * @param options The largest number of members, or an object: `count`, `within` (the longest round trip in ms),
-   *   `from` (the node; default: the agent's own).
-   * @throws RangeError for a count below 1 or a time below 0; TypeError for an option that does not exist.
+   * Emits a list of the alive members, sorted by their estimated round-trip time from a node, nearest first. Nothing is
+   * sent until you subscribe, and each subscription asks the agent again. If you unsubscribe, the replies are ignored.
+   * It fails for the same reasons as `stats`, `members` and `getCoordinate`.
+   *
+   * The list includes the node itself if it is alive, and is empty if the node is unknown or has no coordinate. Members
+   * without a coordinate are left out. An agent learns about one coordinate per second, so after it starts, the list
+   * can be incomplete for minutes in a large cluster.
+   * @param options The maximum number of members, or an object with `count`, `within` (the longest round trip in ms)
+   *   and `from` (the node; default: the agent's own).
+   * @throws RangeError for a count below 1 or a negative time; TypeError for an unknown option.
    * @example
    * nearest(3).subscribe((nodes) =>
    *   nodes.forEach(({ member, rtt }) => console.log(member.name, rtt.toFixed(1), 'ms')),
@@ -188,8 +194,9 @@ export class Client extends Commands {
     this.runSteps('nearest', nearestOf(options))
 
   /**
-   * Emits the agent's own member and completes. Cold. With `waitOnFirstConnect`, `self` waits for the first connection
-   * without a time limit, as a stream does. Errors as `stats` and `membersFiltered` do.
+   * Emits the agent's own member and completes. Nothing is sent until you subscribe. With `waitOnFirstConnect`, it
+   * waits for the first connection without a time limit, like a stream. It fails for the same reasons as `stats` and
+   * `membersFiltered`.
    * @example
    * self().subscribe(({ name, tags }) => console.log(name, tags.role))
    */
@@ -202,20 +209,23 @@ export class Client extends Commands {
     )
 
   /**
-   * Keeps tags set on the agent's node. An agent forgets tags when it restarts or is reloaded, and other programs
-   * change them. So the client checks the tags every 3 s and after each reconnect. It sets a missing tag at once. It
-   * corrects a wrong value once two checks in a row have found it. It does not undo `tags` calls of the same client.
-   * If several `keepTags` of one client have the same tag, the newest value wins for as long as its `keepTags` runs.
+   * Keeps tags set on the agent's node. An agent forgets tags when it is restarted or reloaded, and other programs can
+   * change them, so the client checks them every 3 s and after each reconnect. It sets a missing tag at once, and
+   * corrects a wrong value when two checks in a row have found it. It does not undo your own `tags` calls on this
+   * client. If several `keepTags` of one client have the same tag, the newest value wins for as long as its `keepTags`
+   * runs.
    *
-   * Emits `undefined` when the tags are set, and each time some had to be set again. Cold. It keeps the client
-   * connected, as a stream does. Completes when the client is closed or drained; `drain` first sets the latest tags.
-   * Unsubscribing leaves the tags as they are. Errors as `stream` does, and with `RpcError` when all tags together need
-   * more than 512 bytes. After any other failure it tries again, with a warning if the agent keeps refusing.
-   * @param tags The tags, or an Observable of tags. Each value replaces the previous one, and the last value is kept
-   *   when the Observable completes. An error of the Observable is passed on. Other tags of the node stay as they are.
-   * @param options.until When this Observable emits, the tags are removed, and `keepTags` completes. Tags that another
-   *   program on the node keeps with `keepTags` stay. Default: never.
-   * @throws TypeError for tags that are not strings, and for an option that does not exist.
+   * Nothing is sent until you subscribe. It emits `undefined` when the tags are set, and each time some had to be set
+   * again. Like a stream, it keeps the client connected, and completes when the client is closed or drained; `drain`
+   * sets the latest tags first. Unsubscribing leaves the tags as they are, but they are no longer kept.
+   *
+   * It fails for the same reasons as `stream`, and with `RpcError` if all tags together need more than 512 bytes (see
+   * {@link Client.tags}). After any other failure it retries, with a warning if the agent keeps refusing.
+   * @param tags The tags, or an Observable of tags. Each value replaces the previous one, and the last is kept when the
+   *   Observable completes. If the Observable fails, so does `keepTags`. The node's other tags stay as they are.
+   * @param options.until When this Observable emits, the tags are removed and `keepTags` completes. A tag stays if
+   *   another program on the node keeps it with `keepTags` too. Default: never.
+   * @throws TypeError for tags that are not strings, or an unknown option.
    * @example
    * keepTags({ role: 'web', port: '8080' }).subscribe()
    */
@@ -223,10 +233,12 @@ export class Client extends Commands {
     keepTagsOf(this.tagParts, tags, options)
 
   /**
-   * Sets and removes tags of the agent's own member. A tag that is in both arguments is set. Cold. Emits `undefined`
-   * once the agent has done it. `keepTags` of the same client does not undo the change. It fails with `RpcError`
-   * (`AGENT_ERROR`) if all tags together need more than 512 bytes. The member then keeps its old tags, but an agent with
-   * a `tags_file` has saved the new ones, and will not start again until you set smaller ones.
+   * Sets and removes tags of the agent's own member, and emits `undefined` once they have changed. Nothing is sent
+   * until you subscribe. A tag that is in both arguments is set. This client's `keepTags` does not undo the change.
+   *
+   * It fails with `RpcError` (`AGENT_ERROR`) if all tags together need more than 512 bytes, including a few extra bytes
+   * for each. The member then keeps its old tags, but an agent with a `tags_file` has already saved the new ones. Set
+   * smaller tags before you restart it, or it will not start.
    * @example
    * tags({ role: 'web' }, ['draining']).subscribe()
    */
@@ -234,24 +246,25 @@ export class Client extends Commands {
     this.tagParts.nodeTags.change(set, remove)
 
   /**
-   * Makes the agent leave its cluster and exit, which takes a few seconds, and then ends this client as `close()` does.
-   * Emits `undefined` and completes. Nothing is sent until you subscribe, and all subscribers share one command. Once
-   * it has been sent, the client ends even if you unsubscribe or the command fails, because the agent exits anyway.
+   * Makes the agent leave its cluster and exit, which takes 1 to 4 s, and then ends this client as `close()` does. It
+   * emits `undefined` and completes. Nothing is sent until you subscribe, and all subscribers share one command. Once
+   * that has been sent, the client ends even if you unsubscribe or the command fails, because the agent exits anyway.
    * @example
    * leave().subscribe(() => console.log('the agent has left'))
    */
   override readonly leave = (): Observable<void> => this.lifecycle.leave(this.dispatcher.run)
 
   /**
-   * Ends the client in order, then emits `undefined` and completes:
+   * Shuts the client down gracefully, then emits `undefined` and completes. Nothing happens until you subscribe.
    * 1. Streams, monitors, memberships and `keepTags` complete at once, so no new queries or events arrive.
-   * 2. The client waits until the queries that have arrived are answered or declined. The function of the operator
-   *    {@link respond} may take as long as it needs. For any other answer, such as a call of `event.respond()`, the
-   *    client waits up to 5 s after the query has arrived.
-   * 3. From then on, new commands error with code `CLOSED`. When the commands in flight have ended, the client closes.
+   * 2. The client waits until the queries that have arrived are answered or declined. A function that you have passed
+   *    to the {@link respond} operator may take as long as it needs. For any other answer, such as a call of
+   *    `event.respond()`, it waits up to 5 s from the query's arrival.
+   * 3. From then on, new commands fail with the code `CLOSED`. The client closes when those in flight have ended.
    *
-   * A second `drain` waits for the same end. Unsubscribing does not stop the drain; `close()` ends the client at once.
-   * @param options.timeout Milliseconds after which the client closes in any case. Then `drain` errors with a
+   * A second `drain` waits for the same shutdown. Unsubscribing does not stop it, but `close()` ends the client at
+   * once.
+   * @param options.timeout Milliseconds after which the client closes in any case. `drain` then fails with a
    *   `TimeoutError` that names the unfinished commands and answers. Default: no limit.
    * @example
    * process.on('SIGTERM', () => drain({ timeout: 20_000 }).subscribe({ error: console.error }))
@@ -260,9 +273,9 @@ export class Client extends Commands {
   readonly drain: DrainCommand = (...given: unknown[]) => this.lifecycle.drain(drainTimeout(given))
 
   /**
-   * Ends the client. `stream`, `monitor`, `membership`, `keepTags`, `status$` and `gaps$` complete. Commands and
-   * queries that still wait for an answer fail with `ConnectionError`, code `CLOSED`, and so does every later
-   * subscription of a command or a stream. A second call does nothing.
+   * Ends the client at once. `stream`, `monitor`, `membership`, `keepTags`, `status$` and `gaps$` complete. Commands
+   * and queries that are still waiting fail with `ConnectionError` (`CLOSED`), and so does any command or stream that
+   * you subscribe to later. Calling it again does nothing.
    */
   readonly close = (): void => this.lifecycle.close('close()');
 
@@ -304,10 +317,10 @@ export class Client extends Commands {
 }
 
 /**
- * Makes a long-lived {@link Client}. It connects at the first subscription, shares one connection among all
+ * Creates a long-lived {@link Client}. It connects at the first subscription, shares one connection among all
  * subscriptions, reconnects when the agent comes back, and never keeps an idle process alive. If the first attempt to
- * connect fails, all waiting commands and streams fail at once, unless `waitOnFirstConnect` is set.
- * @throws TypeError for an option that does not exist or has the wrong type; RangeError for a value out of range.
+ * connect fails, all waiting commands and streams fail at once, unless you set `waitOnFirstConnect`.
+ * @throws TypeError for an option that is unknown or has the wrong type; RangeError for a value out of range.
  * @example
  * const client = createClient({ authKey: 'secret' })
  * client.stream('user:deploy').subscribe((event) => console.log(event.text))

@@ -3,11 +3,12 @@ import { traceConnection } from '../connection/tracing'
 import type { SerfError } from '../errors'
 
 /**
- * - `idle`: the client is not connected, and does not try to connect.
- * - `connecting`: the client connects, after it was `idle`.
- * - `ready`: the client is connected, and the handshake is done.
- * - `reconnecting`: the connection was lost or could not be made, and the client tries again.
- * - `closed`: `close()`, `drain()` or `leave()` has ended the client for good.
+ * The status of a client's connection.
+ * - `idle`: not connected, and not trying to connect.
+ * - `connecting`: connecting, after being `idle`.
+ * - `ready`: connected, and the handshake is done.
+ * - `reconnecting`: trying again, because the connection was lost or could not be made.
+ * - `closed`: ended for good by `close()`, `drain()` or `leave()`.
  */
 export type ClientStatus = 'idle' | 'connecting' | 'ready' | 'reconnecting' | 'closed'
 

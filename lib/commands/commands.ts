@@ -56,20 +56,20 @@ const SIGNATURES: Signatures<Commands> = {
 }
 
 /**
- * The commands of Serf, shared by `Connection` and `Client`.
+ * Serf's commands, which `Connection` and `Client` have in common.
  *
- * Each method returns a cold Observable: nothing is sent before you subscribe, and every subscription sends a request
- * of its own. A command with one reply emits one value (`undefined` if the reply has no content) and completes. If you
- * unsubscribe before the request has been written, it is not sent. If you unsubscribe later, the agent still carries
- * out the command, and the reply is ignored.
+ * Each method returns a cold Observable: nothing is sent until you subscribe, and every subscription sends its own
+ * request. A command with one reply emits one value (`undefined` if the reply is empty) and completes. If you
+ * unsubscribe before the request has been written, it is not sent. If you unsubscribe later, the agent still carries it
+ * out, and the reply is ignored.
  *
- * Every command can error with `RpcError` when the agent refuses it, `ConnectionError` when the connection cannot be
- * made or is lost, `TimeoutError` when no reply arrives in time, and `ProtocolError` when the reply is not valid.
- * Invalid arguments throw a `TypeError` or `RangeError` at the call.
+ * Every command can fail with `RpcError` if the agent refuses it, `ConnectionError` if the connection cannot be made or
+ * is lost, `TimeoutError` if no reply arrives in time, and `ProtocolError` if the reply is invalid. Invalid arguments
+ * throw a `TypeError` or `RangeError` right away.
  *
  * A command is not a promise. To await it, write `await firstValueFrom(client.members())`.
  *
- * All methods are bound: `const { members, query } = client` works.
+ * All methods are bound, so `const { members, query } = client` works.
  * Source: serf 0.9.4, cmd/serf/command/agent/ipc.go.
  */
 export abstract class Commands {
@@ -85,11 +85,11 @@ export abstract class Commands {
   protected abstract runSteps<T>(command: string, steps: Steps<T>): Observable<T>
 
   /**
-   * Fires a user event. A member may miss it, or receive it twice. Cold. Emits `undefined` once the agent has accepted
-   * the event. Errors with `RpcError` (`AGENT_ERROR`) if the event is too large.
-   * @param payload Name and payload can have about 480 bytes together, because the agents limit the encoded event to
-   *   512 bytes by default.
-   * @param options.coalesce Whether agents may hold the event back for 1 to 3 s, and then deliver only the newest event
+   * Fires a user event, and emits `undefined` once the agent has accepted it. Nothing is sent until you subscribe. A
+   * member may miss the event, or receive it twice. It fails with `RpcError` (`AGENT_ERROR`) if the event is too large.
+   * @param payload Name and payload can have 470 bytes together, because agents limit the encoded event to 512 bytes by
+   *   default. If you raise that limit, events above about 1,300 bytes take half a minute or more to arrive.
+   * @param options.coalesce Whether agents may hold the event back for 1 to 3 s, and then deliver only the newest one
    *   of this name. Default: true.
    * @throws TypeError for an empty name.
    * @example
@@ -102,10 +102,12 @@ export abstract class Commands {
   ): Observable<void> => this.run(eventCall(name, payload, options))
 
   /**
-   * Marks a failed member as left. With `prune`, the cluster also forgets the member. An unknown name is not an error.
-   * Check first that the member is not alive: Serf would show an alive member as `leaving` afterwards, and pruning an
-   * alive member blocks the agent for 6 s. Cold. Emits `undefined` when the agent has finished.
-   * @param options.prune Default: false.
+   * Marks a failed member as left, and emits `undefined` when the agent is done. Nothing is sent until you subscribe.
+   * An unknown name is not an error.
+   *
+   * Check first that the member is not alive. Pruning an alive member blocks `members` on every agent of the cluster
+   * for 6 s. Without `prune`, the agent may go on listing it as `leaving` in a cluster of two.
+   * @param options.prune Whether the cluster also forgets the member. Default: false.
    * @throws TypeError for an empty name.
    * @example
    * forceLeave('web-3', { prune: true }).subscribe()
@@ -114,10 +116,11 @@ export abstract class Commands {
     this.run(forceLeaveCall(node, options))
 
   /**
-   * Joins the cluster of the given agents, and emits how many of them were reached. Cold. If no agent was reached,
-   * errors with `RpcError` (`AGENT_ERROR`), whose `body` is 0.
-   * @param addresses The gossip address of each agent, `host:port`, not its RPC address. Default port: 7946.
-   * @param options.replay Whether the agent also delivers old user events of the cluster. Default: false.
+   * Joins the cluster of the given agents, and emits how many of them were reached. Nothing is sent until you
+   * subscribe. If none was reached, it fails with an `RpcError` (`AGENT_ERROR`) whose `body` is 0.
+   * @param addresses Each agent's gossip address, `host:port`, not its RPC address. If you leave out the port, your
+   *   agent uses its own gossip port, which is usually 7946.
+   * @param options.replay Whether the agent also delivers the cluster's old user events. Default: false.
    * @throws TypeError for an empty address.
    * @example
    * join(['10.0.0.1:7946', '10.0.0.2:7946']).subscribe((count) => console.log(`${count} reached`))
@@ -128,19 +131,22 @@ export abstract class Commands {
   ): Observable<number> => this.run(joinCall(addresses, options))
 
   /**
-   * All members that the agent knows, including those that failed or left. Cold; emits one list.
-   * @throws TypeError for a filter. Use {@link Commands.membersFiltered} instead.
+   * Emits a list of all members that the agent knows, including those that have failed or left. Nothing is sent until
+   * you subscribe.
+   * @throws TypeError if you pass a filter. Use {@link Commands.membersFiltered} for that.
    * @example
    * members().subscribe((list) => console.table(list))
    */
   readonly members = (): Observable<Member[]> => this.run(membersCall())
 
   /**
-   * The members whose name, status and tags match. Cold; emits one list. If a pattern is invalid, the agent closes the
-   * connection, and the command errors with `RpcError` (`INVALID_FILTER`). On a `Connection`, all other commands end
-   * too. A `Client` sends a pattern that may be invalid over a separate connection.
+   * Emits a list of the members whose name, status and tags match. Nothing is sent until you subscribe.
+   *
+   * If a pattern is invalid, the agent closes the connection, and the command fails with `RpcError` (`INVALID_FILTER`).
+   * On a `Connection`, that ends all other commands too. A `Client` avoids this by sending doubtful patterns over a
+   * separate connection.
    * @param filter RE2 patterns that must match the whole text: `name: 'p|2'` matches `p` or `2`.
-   * @throws TypeError for a property that does not exist.
+   * @throws TypeError for an unknown property.
    * @example
    * membersFiltered({ status: 'alive', tags: { role: 'web|db' } }).subscribe(console.log)
    */
@@ -148,9 +154,12 @@ export abstract class Commands {
     this.run(membersFilteredCall(filter))
 
   /**
-   * Sets and removes tags of the agent's own member. A tag in both arguments is set. Cold. Emits `undefined` once the
-   * agent has changed the tags. If all tags together need more than 512 bytes, errors with `RpcError` (`AGENT_ERROR`),
-   * and no tag changes.
+   * Sets and removes tags of the agent's own member, and emits `undefined` once they have changed. Nothing is sent
+   * until you subscribe. A tag that is in both arguments is set.
+   *
+   * It fails with `RpcError` (`AGENT_ERROR`) if all tags together need more than 512 bytes, including a few extra bytes
+   * for each. The member then keeps its old tags, but an agent with a `tags_file` has already saved the new ones. Set
+   * smaller tags before you restart it, or it will not start.
    * @example
    * tags({ role: 'web' }, ['draining']).subscribe()
    */
@@ -158,17 +167,18 @@ export abstract class Commands {
     this.run(tagsCall(set, remove))
 
   /**
-   * Makes the agent leave its cluster and exit, which takes 1 to 2 s. Cold. Emits `undefined` just before the agent
-   * exits. Streams and monitors then complete.
+   * Makes the agent leave its cluster and exit, which takes 1 to 4 s. Nothing is sent until you subscribe. It emits
+   * `undefined` just before the agent exits, and streams and monitors then complete. Up to Serf 0.9.6, it fails with
+   * `RpcError` (`AGENT_ERROR`) if telling the cluster times out, but the agent exits anyway.
    * @example
    * leave().subscribe(() => console.log('left the cluster'))
    */
   readonly leave = (): Observable<void> => this.run(leaveCall())
 
   /**
-   * Adds a key to the keyring of every member. Cold; emits one report. If a node reports a failure or does not answer,
-   * errors with `RpcError` (`AGENT_ERROR`), whose `body` is the report.
-   * @param key Base64 of 16, 24 or 32 bytes.
+   * Adds a key to every member's keyring, and emits a report. Nothing is sent until you subscribe. If a node reports a
+   * failure or does not answer, it fails with an `RpcError` (`AGENT_ERROR`) whose `body` is the report.
+   * @param key 16, 24 or 32 bytes, in base64.
    * @throws TypeError for an empty key.
    * @example
    * concat(installKey(key), useKey(key), removeKey(oldKey)).subscribe()
@@ -176,33 +186,33 @@ export abstract class Commands {
   readonly installKey = (key: string): Observable<KeyReport> => this.run(keyCall('install-key', key))
 
   /**
-   * Makes every member encrypt with this key, which must be installed. Cold. Emits and errors as
-   * {@link Commands.installKey} does.
+   * Makes every member encrypt with this key, which must be installed, and emits a report. Nothing is sent until you
+   * subscribe. It fails for the same reasons as {@link Commands.installKey}.
    */
   readonly useKey = (key: string): Observable<KeyReport> => this.run(keyCall('use-key', key))
 
   /**
-   * Removes a key, which must not be in use, from the keyring of every member. Cold. Emits and errors as
-   * {@link Commands.installKey} does.
+   * Removes a key from every member's keyring, and emits a report. The key must not be in use. Nothing is sent until
+   * you subscribe. It fails for the same reasons as {@link Commands.installKey}.
    */
   readonly removeKey = (key: string): Observable<KeyReport> => this.run(keyCall('remove-key', key))
 
   /**
-   * The keys of all keyrings, and how many members have each key. Cold. Emits and errors as {@link Commands.installKey}
-   * does.
+   * Emits a report with the keys of all keyrings, and how many members have each one. Nothing is sent until you
+   * subscribe. It fails for the same reasons as {@link Commands.installKey}.
    */
   readonly listKeys = (): Observable<KeyReport> => this.run(listKeysCall())
 
   /**
-   * The statistics of the agent. All values are strings. Cold; emits once.
+   * Emits the agent's statistics, in which all values are strings. Nothing is sent until you subscribe.
    * @example
    * stats().subscribe(({ serf }) => console.log(serf.members))
    */
   readonly stats = (): Observable<AgentStats> => this.run(statsCall())
 
   /**
-   * The network coordinate of a node, or `null` if the agent does not know it. Cold; emits once. {@link rtt} estimates
-   * the round trip between two coordinates.
+   * Emits a node's network coordinate, or `null` if the agent does not know it. Nothing is sent until you subscribe.
+   * Use {@link rtt} to estimate the round-trip time between two coordinates.
    * @throws TypeError for an empty name.
    * @example
    * getCoordinate('web-1').subscribe((coordinate) => console.log(coordinate?.vec))
@@ -210,15 +220,17 @@ export abstract class Commands {
   readonly getCoordinate = (node: string): Observable<Coordinate | null> => this.run(getCoordinateCall(node))
 
   /**
-   * The events that the agent sees from now on. Cold. Does not complete until the connection or client is closed.
-   * Unsubscribing ends the stream. A `Client` shares one stream among all subscribers of a filter, and keeps the stream
-   * for at least 30 s after the last subscriber has left. If your program reads too slowly and more than 512 events are
-   * waiting, the agent drops events without an error. The status of a member in an event may be old; `members` emits
-   * the current status. Errors with `RpcError` (`INVALID_FILTER`) for a filter that Serf does not have.
+   * Emits the events that the agent sees from now on. Nothing is sent until you subscribe, and it runs until you
+   * unsubscribe or close the connection or client. A `Client` shares one stream among all subscribers of a filter, and
+   * keeps it for at least 30 s after the last one has left. It fails with `RpcError` (`INVALID_FILTER`) if Serf has no
+   * such filter.
    *
-   * Every version of Serf has this fault: an agent can crash when a stream ends while one of the agent's scripts
-   * handles an event of that stream. A stream also ends with its connection. So keep a stream for as long as the
-   * program runs, and select only the events that you need.
+   * If your program reads too slowly and more than 512 events are waiting, the agent drops events without an error. A
+   * member's status in an event may be out of date; `members` has the current one.
+   *
+   * Every version of Serf can crash if a stream ends while one of the agent's scripts is handling an event of that
+   * stream. Closing the connection ends its streams too. So keep a stream for as long as your program runs, and select
+   * only the events that you need.
    * @param filter A type, a name (`user:deploy`, `query:upcase`), or several of these, as arguments or in an array.
    *   Default: `*`, all events.
    * @throws TypeError for an empty array, and for a name with a comma or a `*`. Serf has no wildcards in names.
@@ -231,26 +243,28 @@ export abstract class Commands {
   }
 
   /**
-   * Emits the agent's log line by line: first up to 512 old lines, then new lines. Cold. Does not complete until the
-   * connection or client is closed. A `Client` can have any number of monitors. A `Connection` can have one at a time;
-   * a second monitor errors with `RpcError` (`MONITOR_EXISTS`).
-   * @param level The least severe level to emit, whatever the agent's own log level is. Default: `debug`.
-   * @throws TypeError for a level that does not exist.
+   * Emits the agent's log line by line: up to 512 old lines first, then the new ones. Nothing is sent until you
+   * subscribe, and it runs until you unsubscribe or close the connection or client. A `Client` can have any number of
+   * monitors. A `Connection` can have one at a time, and a second one fails with `RpcError` (`MONITOR_EXISTS`).
+   * @param level The least severe level to emit, regardless of the agent's own log level. Default: `debug`.
+   * @throws TypeError for an unknown level.
    * @example
    * monitor('warn').subscribe((line) => console.error(line))
    */
   readonly monitor = (level: LogLevel = 'debug'): Observable<string> => this.run(monitorCall(level))
 
   /**
-   * Asks the cluster a question, and emits each response as it arrives, and each ack if requested. Cold: each
-   * subscription sends a new query. Completes at the query's deadline, or earlier with the option `until`.
-   * Unsubscribing stops listening, but Serf cannot cancel the query itself. Errors with `RpcError` (`AGENT_ERROR`) if
-   * the query is too large. An invalid pattern in `filterTags` selects nobody. With `until: 'everyone'` or
-   * `until.share`, an invalid pattern causes an `RpcError` (`INVALID_FILTER`) instead, and a `Connection` ends.
-   * @param payload Name, filters and payload can have about 900 bytes together, because the agents limit the encoded
-   *   query to 1,024 bytes by default.
-   * @throws RangeError for a number that is out of range; TypeError for an empty name and for an option that does not
-   *   exist.
+   * Asks the cluster a question, and emits each response as it arrives. With `requestAck`, it emits the acks too.
+   * Nothing is sent until you subscribe, and each subscription sends a new query. It completes at the query's deadline,
+   * or earlier with the `until` option. Unsubscribing stops listening, but Serf cannot cancel the query itself.
+   *
+   * It fails with `RpcError` (`AGENT_ERROR`) if the query is too large. An invalid pattern in `filterTags` usually
+   * selects nobody. With `until: 'everyone'` or `until.share`, it causes an `RpcError` (`INVALID_FILTER`) instead,
+   * which also ends a `Connection`.
+   * @param payload Agents limit the encoded query to 1,024 bytes by default. The query's name, its filters and the name
+   *   of your node all count, so a long host name leaves about 840 bytes. If you raise that limit, a query above about
+   *   1,300 bytes reaches no other node.
+   * @throws RangeError for a number that is out of range; TypeError for an empty name or an unknown option.
    * @example
    * query('uptime', undefined, { until: 'everyone' }).subscribe(({ from, text }) => console.log(from, text))
    * query('uptime', undefined, { until: { share: 0.9, quiet: 200 } }).subscribe(({ from, text }) =>
@@ -262,11 +276,13 @@ export abstract class Commands {
     this.runSteps('query', queryOf(name, payload, options)) as Observable<never>
 
   /**
-   * Asks one node a question, emits its response, and completes. Cold: each subscription sends a new query. Errors with
-   * a `SerfError` that names the node: `NO_MEMBER` if the cluster has no member of this name, `NOT_ALIVE` if the member
-   * is not alive, and `NO_RESPONSE` if it has not responded in time. With `NO_RESPONSE`, the `reason` of the error says
-   * whether the node has received the query. Otherwise like {@link Commands.query}.
-   * @param node The exact name of the node.
+   * Asks one node a question, emits its response, and completes. Nothing is sent until you subscribe, and each
+   * subscription sends a new query.
+   *
+   * It fails with a `SerfError` that names the node: `NO_MEMBER` if the cluster has no such member, `NOT_ALIVE` if it
+   * is not alive, and `NO_RESPONSE` if it does not respond in time. In the last case, the error's `reason` says whether
+   * the node received the query. Everything else works as in {@link Commands.query}.
+   * @param node The node's exact name.
    * @example
    * ask('web-1', 'uptime', undefined, { timeout: 2_000 }).subscribe(({ text }) => console.log(text))
    */
@@ -278,11 +294,12 @@ export abstract class Commands {
   ): Observable<QueryResponse> => this.runSteps('ask', askOf(node, name, payload, options))
 
   /**
-   * Asks the cluster a question, and emits the progress of the query: who was asked, who is not alive, and who has
-   * acked, has responded or has not responded yet. Cold. The first value comes before the query is sent. If you
-   * unsubscribe at that value, or leave a `for await` loop there, the query is not sent. Another value follows whenever
-   * answers have arrived. The last value has `done: true`. If nobody can be asked, there is only this last value.
-   * Otherwise like {@link Commands.query}.
+   * Asks the cluster a question, and emits the progress: who was asked, who is not alive, who has acked or responded,
+   * and who is still missing. Nothing is sent until you subscribe.
+   *
+   * The first value comes before the query is sent, so you can still cancel it by unsubscribing or leaving a
+   * `for await` loop. Another value follows whenever answers have arrived, and the last one has `done: true`. If there
+   * is nobody to ask, you get only that one. Everything else works as in {@link Commands.query}.
    * @param options The options of `query`, but `until` is `'everyone'` by default.
    * @example
    * queryProgress('deploy', 'v2', { timeout: 60_000 }).subscribe(({ missing }) =>
@@ -298,9 +315,9 @@ export abstract class Commands {
   /**
    * Asks every node a question, and emits one result with all answers by node. It comes as soon as every asked node has
    * responded, or when the last deadline has passed. Nothing is sent until you subscribe, and unsubscribing ends the
-   * retries. A node that is silent or gives a bad answer is a part of the result, not an error. Otherwise it fails for
-   * the same reasons as {@link Commands.queryProgress}.
-   * @param options `filterNodes` may be too long for one query; it is then split.
+   * retries. A missing or bad answer is part of the result, not an error. Otherwise it fails for the same reasons as
+   * {@link Commands.queryProgress}.
+   * @param options If `filterNodes` is too long for one query, it is split over several.
    * @example
    * gather('load', undefined, { parse: ({ text }) => Number(text), retries: 2 }).subscribe(({ values, missing }) =>
    *   console.log(values, missing),
@@ -311,10 +328,11 @@ export abstract class Commands {
     this.runSteps('gather', gatherOf(name, payload, options)) as Observable<never>
 
   /**
-   * Finds out which nodes can be reached, like `serf reachability`: it asks every node for an ack. Cold. Emits once: by
-   * default as soon as every alive member has acked, and at the deadline of the query at the latest.
-   * @throws RangeError for a timeout below 1 ms; TypeError for an option that does not exist.
+   * Finds out which nodes can be reached by asking each for an ack, like `serf reachability`. Nothing is sent until you
+   * subscribe. It emits one result, by default as soon as every alive member has acked, and at the query's deadline at
+   * the latest.
    * Source: serf 0.9.4, cmd/serf/command/reachability.go.
+   * @throws RangeError for a timeout below 1 ms; TypeError for an unknown option.
    * @example
    * reachability({ timeout: 2_000 }).subscribe(({ silent }) =>
    *   console.log(silent.length > 0 ? silent : 'all nodes can be reached'),
@@ -324,7 +342,7 @@ export abstract class Commands {
     this.runSteps('reachability', reachabilityOf(options))
 }
 
-/** The type of `stream`. The filter decides the type of the events. Without a filter, events can be of any type. */
+/** The type of `stream`. The filter determines the type of the events; without one, they can be of any type. */
 export interface StreamCommand {
   <F extends EventFilter>(filter: F | readonly F[]): Observable<EventOf<F>>
   <F extends EventFilter>(first: F, second: F, ...more: F[]): Observable<EventOf<F>>
@@ -332,7 +350,7 @@ export interface StreamCommand {
 }
 
 /**
- * The type of `query`. The values can be acks too, unless the compiler sees that the options request no acks. If you
+ * The type of `query`. Its values can also be acks, unless the compiler can see that the options request none. If you
  * know that there are none, you can declare the result as `Observable<QueryResponse>`.
  */
 export interface QueryCommand {
@@ -348,7 +366,7 @@ export interface QueryCommand {
   ): Observable<A>
 }
 
-/** The type of `gather`. Its values are the responses, or with the option `parse` their data. */
+/** The type of `gather`. Its values are the responses, or their data if you pass the `parse` option. */
 export interface GatherCommand {
   <P extends Parser<QueryResponse>>(
     name: string,

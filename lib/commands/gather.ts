@@ -23,25 +23,25 @@ import { askByName, encodedSize } from './ask-by-name'
 import { type Audience, audienceOf, refuseWildcards } from './audience'
 import type { Answer } from './until'
 
-/** Whom `gather` asks, and how often. */
+/** Which nodes `gather` asks, and how often. */
 export interface GatherOptions extends Pick<
   QueryOptions,
   'filterNodes' | 'filterTags' | 'relayFactor' | 'timeout'
 > {
   /**
-   * How many more times the nodes without an answer are asked. Each round may take a whole `timeout`. A node whose
-   * answer was lost handles the query again. Default: 0.
+   * How many more times to ask the nodes that have not answered. Each round may take a whole `timeout`. If a node's
+   * answer was lost, it handles the query again. Default: 0.
    */
   retries?: number | undefined
-  /** A schema or a function that reads each response, as for the operator {@link parse}. */
+  /** A schema or a function that reads each response, as for the {@link parse} operator. */
   parse?: Parser<QueryResponse> | undefined
 }
 
-/** The result of `gather`. Everything in it is sorted by the name of the node. */
+/** The result of `gather`. Everything in it is sorted by node name. */
 export interface Gathered<T> {
-  /** The response of each node, or its data with the option `parse`. */
+  /** Each node's response, or its data if you pass the `parse` option. */
   readonly values: ReadonlyMap<string, T>
-  /** The responses that `parse` has refused, each as an error with the code `INVALID_PAYLOAD`. */
+  /** The responses that `parse` has rejected, each as an error with the code `INVALID_PAYLOAD`. */
   readonly errors: ReadonlyMap<string, SerfError>
   /** The alive members that were asked and have not responded. */
   readonly missing: readonly string[]

@@ -1,4 +1,4 @@
-/** Makes the methods of a client or connection notice arguments that they would ignore, and results that nobody uses. */
+/** Makes the methods of a client or connection notice ignored arguments, and results that nobody uses. */
 import type { Observable } from 'rxjs'
 import { isPattern, isPlainObject } from '../support/arguments'
 import { Command } from '../support/command'

@@ -15,7 +15,7 @@ export interface QueryProgress {
    * have failed, have left or are unknown. Otherwise they are the failed members that the other filters select.
    */
   readonly notAlive: readonly string[]
-  /** The nodes that have acked. Empty without the option `requestAck`. */
+  /** The nodes that have acked. Empty without the `requestAck` option. */
   readonly acks: ReadonlySet<string>
   /** The responses by node, including those of nodes that were not asked. */
   readonly responses: ReadonlyMap<string, QueryResponse>

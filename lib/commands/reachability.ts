@@ -17,11 +17,11 @@ export interface ReachabilityOptions {
 
 /** The nodes of the cluster that answer and those that do not, sorted by name. */
 export interface Reachability {
-  /** The members that the agent lists as alive, and that have acked. */
+  /** The alive members that have acked. */
   readonly reached: readonly string[]
-  /** The members that the agent lists as alive, and that have not acked. */
+  /** The alive members that have not acked. */
   readonly silent: readonly string[]
-  /** The nodes that have acked, but that the agent does not list as alive. Complete only with `until: 'deadline'`. */
+  /** Nodes that have acked although the agent does not list them as alive. Only complete with `until: 'deadline'`. */
   readonly unexpected: readonly string[]
 }
 

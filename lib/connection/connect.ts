@@ -11,12 +11,12 @@ import { closingAfter, openChannel } from './open-channel'
 type Use = (connection: Connection) => unknown
 
 /**
- * Opens a connection, does the handshake, and sends the RPC auth key if there is one. Emits the ready connection and
- * completes. The subscriber must then close the connection with `close()`. If you unsubscribe before the connection is
- * ready, it is closed. Cold: each subscription opens a connection.
+ * Opens a connection, does the handshake, and sends the RPC auth key if there is one. It emits the connection when that
+ * is ready, and completes. You must then close it with `close()`. Nothing happens until you subscribe, and each
+ * subscription opens its own connection. If you unsubscribe before it is ready, it is closed.
  *
- * Errors: `ConnectionError` (`ECONNREFUSED`, `ENOTFOUND`, ...), `TimeoutError` when nobody answers, `RpcError`
- * (`INVALID_AUTH_TOKEN`, `AUTH_REQUIRED`), `ProtocolError` when the address belongs to another service.
+ * It fails with `ConnectionError` (`ECONNREFUSED`, `ENOTFOUND`, ...), `RpcError` (`INVALID_AUTH_TOKEN`,
+ * `AUTH_REQUIRED`), `TimeoutError` if nobody answers, or `ProtocolError` if another service answers.
  * @throws TypeError or RangeError for invalid options.
  * @example
  * connect({ port: 7374 }).subscribe((connection) =>
@@ -24,7 +24,7 @@ type Use = (connection: Connection) => unknown
  * )
  */
 export function connect(options?: ConnectionOptions): Observable<Connection>
-/** Like `connect(use)`, for an async function that returns an Observable. It emits the values of that Observable. */
+/** Like `connect(use)`, for an async function that returns an Observable. It emits that Observable's values. */
 export function connect<T>(use: (connection: Connection) => PromiseLike<Observable<T>>): Observable<T>
 /** Like `connect(options, use)`, for an async function that returns an Observable. */
 export function connect<T>(
@@ -32,9 +32,9 @@ export function connect<T>(
   use: (connection: Connection) => PromiseLike<Observable<T>>,
 ): Observable<T>
 /**
- * Opens a connection to the default agent, and emits the values of the Observable or promise that `use` returns. Closes
- * the connection when these values end or you unsubscribe. Cold: each subscription opens a connection. Passes on the
- * errors of `connect()` and of what `use` returns.
+ * Connects to the default agent, and emits the values of the Observable or promise that `use` returns. The connection
+ * closes when that ends or you unsubscribe. Nothing happens until you subscribe, and each subscription opens its own
+ * connection. It fails for the same reasons as `connect()`, and with any error from `use`.
  * @example
  * connect((connection) => connection.members()).subscribe((members) => console.table(members))
  */

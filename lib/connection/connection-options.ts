@@ -7,8 +7,9 @@ import { LOCAL_TIMEOUT } from '../protocol/commands'
 /** How to reach an agent. */
 export interface ConnectionOptions {
   /**
-   * A name or an IP address, also with a port: `db-1:7373`, `[::1]:7373`. Default: the host of `$SERF_RPC_ADDR`, else
-   * `127.0.0.1`. The function `socket`, if you pass one, gets this text unchanged, so any text is then allowed.
+   * A host name or an IP address, with or without a port: `db-1:7373`, `[::1]:7373`. Default: the host of
+   * `$SERF_RPC_ADDR`, or else `127.0.0.1`. If you pass a `socket` function, it gets this text unchanged, so any text is
+   * allowed.
    */
   host?: string | undefined
   /** Default: the port in `host`, or in `$SERF_RPC_ADDR` if `host` is not set, else 7373. */
@@ -16,19 +17,18 @@ export interface ConnectionOptions {
   /** The agent's `rpc_auth`. Default: `$SERF_RPC_AUTH`. If the key is empty, none is sent. */
   authKey?: string | undefined
   /**
-   * How long connecting and each reply may take, in ms; 0 is no limit. Default: 10,000. The default is longer for
-   * commands that wait for other nodes: 30,000 for `tags`, and 120,000 for `join`, `leave`, `forceLeave` and the key
-   * commands.
+   * How long connecting and each reply may take, in ms; 0 means no limit. Default: 10,000. Commands that wait for other
+   * nodes have a longer default: 30,000 for `tags`, and 120,000 for `join`, `leave`, `forceLeave` and the key commands.
    */
   timeout?: number | undefined
   /**
-   * The largest message that may arrive, in bytes. A larger message ends the connection with a `ProtocolError`.
-   * Default: 32 MiB. A value above 1 GiB counts as 1 GiB.
+   * The largest message to accept, in bytes. A larger one ends the connection with a `ProtocolError`. Default: 32 MiB.
+   * A value above 1 GiB counts as 1 GiB.
    */
   maxFrameBytes?: number | undefined
   /**
-   * Makes the socket, for a TLS or SSH tunnel, a Unix socket or a test double. It gets TCP keep-alive if it has the
-   * method `setKeepAlive`. Default: TCP with keep-alive and `noDelay`.
+   * Creates the socket, for a TLS or SSH tunnel, a Unix socket or a test double. TCP keep-alive is turned on if the
+   * socket has a `setKeepAlive` method. Default: TCP with keep-alive and `noDelay`.
    */
   socket?: ((address: Address) => Duplex) | undefined
 }

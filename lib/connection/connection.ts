@@ -15,9 +15,9 @@ import { nameInErrors, errorForCommand } from './connection-errors'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
 
 /**
- * One connection to an agent, which connects when you subscribe to the first command. Call `handshake()` first, then
- * `auth()` if the agent requires a key, then any commands, and `close()` at the end. A connection that has ended does
- * not connect again. `connect()` does the first steps for you; `createClient()` also reconnects.
+ * A single connection to an agent, which opens when you subscribe to the first command. Send `handshake()` first, then
+ * `auth()` if the agent requires a key, then your commands, and call `close()` at the end. Once it has ended, it does
+ * not connect again. `connect()` does the first steps for you, and `createClient()` also reconnects.
  * @throws TypeError or RangeError for invalid options.
  * @example
  * const connection = new Connection()
@@ -55,7 +55,7 @@ export class Connection extends Commands {
     return this.channel.options.address.port
   }
 
-  /** Whether the connection was closed by `close()`, or was lost. */
+  /** Whether the connection has been closed with `close()` or lost. */
   get closed(): boolean {
     return this.channel.closed
   }
@@ -69,41 +69,42 @@ export class Connection extends Commands {
   }
 
   /**
-   * Emits every frame that arrives, for debugging. Hot; completes when the connection ends. It costs time only while it
-   * has subscribers.
+   * Emits every frame that arrives after you subscribe, for debugging, and completes when the connection ends. It costs
+   * nothing while nobody is subscribed.
    */
   get frames$(): Observable<Frame> {
     return this.channel.frames$
   }
 
   /**
-   * Sends the handshake, which must be the first command of every connection. Cold; emits `undefined`. A second
-   * handshake errors with `RpcError` (`AGENT_ERROR`), but the connection stays open. `connect()` does the handshake for
-   * you.
+   * Sends the handshake, which must be the first command of every connection, and emits `undefined`. Nothing is sent
+   * until you subscribe. A second handshake fails with `RpcError` (`AGENT_ERROR`), but the connection stays open.
+   * `connect()` does the handshake for you.
    */
   readonly handshake = (): Observable<void> => this.run(handshakeCall())
 
   /**
-   * Sends the RPC auth key, after the handshake. Cold; emits `undefined`. A wrong key errors with `RpcError`
-   * (`INVALID_AUTH_TOKEN`), but the connection stays open. `connect()` sends the key for you.
-   * @param key Default: the option `authKey`.
+   * Sends the RPC auth key after the handshake, and emits `undefined`. Nothing is sent until you subscribe. If the key
+   * is wrong, it fails with `RpcError` (`INVALID_AUTH_TOKEN`), but the connection stays open. `connect()` sends the key
+   * for you.
+   * @param key Default: the `authKey` option.
    */
   readonly auth = (key?: string): Observable<void> =>
     this.run(authCall(key ?? this.channel.options.authKey()))
 
   /**
-   * Answers a query that a stream of this connection has delivered, like the `respond` of the event. Cold; emits
-   * `undefined` once the agent has accepted the answer. Errors with `RpcError` (`INVALID_QUERY_ID`) after the deadline
-   * of the query, or if another connection has delivered it.
+   * Answers a query that arrived on this connection, like the event's own `respond`, and emits `undefined` once the
+   * agent has accepted the answer. Nothing is sent until you subscribe. It fails with `RpcError` (`INVALID_QUERY_ID`)
+   * after the query's deadline, or if the query arrived on another connection.
    * @throws RangeError for an id that is not an integer from 0 to 2^64 - 1.
    */
   readonly respond = (id: number | bigint, payload?: Payload): Observable<void> =>
     this.run(respondCall(id, payload))
 
   /**
-   * Sends any command with any body, and emits each frame of the reply, with Serf's own field names. Cold. Completes
-   * when the reply has ended; the reply to an unknown command ends after one frame. If the agent answers with an error,
-   * errors with `RpcError`.
+   * Sends any command with any body, and emits each frame of the reply, with Serf's own field names. Nothing is sent
+   * until you subscribe. It completes at the end of the reply, or after one frame if serfx does not know the command.
+   * It fails with `RpcError` if the agent answers with an error.
    * @param body Pass integers beyond 2^53 as `bigint`.
    * @throws TypeError or RangeError for values that Serf does not accept: fractions, dates, functions.
    * @example
@@ -112,8 +113,8 @@ export class Connection extends Commands {
   readonly request = (command: string, body?: unknown): Observable<Frame> => this.run(rawCall(command, body))
 
   /**
-   * Ends the connection. Streams, monitors and `frames$` complete. Commands and queries that wait for an answer fail
-   * with `ConnectionError` (`CLOSED`), and so does every later subscription. A second call does nothing.
+   * Ends the connection. Streams, monitors and `frames$` complete. Commands and queries that are still waiting fail
+   * with `ConnectionError` (`CLOSED`), and so does every later subscription. Calling it again does nothing.
    */
   readonly close = (): void => this.channel.close();
 

@@ -8,18 +8,18 @@ import { subscribeInContext } from '../support/async-context'
 import type { Call } from '../protocol/call'
 
 /**
- * One command of one subscriber on `tracingChannel('serfx:command')`. The same object is published when the command is
- * subscribed (`start`), when it errors (`error`), and once at its end (`asyncEnd`). Node's other two events, `end` and
- * `asyncStart`, are published too. The object contains no payload, key or body.
+ * One subscription of a command, on `tracingChannel('serfx:command')`. The same object is published when you subscribe
+ * (`start`), when the command fails (`error`), and once at its end (`asyncEnd`). Node's other two events, `end` and
+ * `asyncStart`, are published too. It never contains a payload, key or body.
  */
 export interface CommandTrace {
-  /** The command as the wire names it: `members-filtered`. */
+  /** The command's name in Serf's protocol, such as `members-filtered`. */
   command: string
-  /** `host:port` of the agent, or all addresses of a client that has no connection. */
+  /** The agent's `host:port`, or all of a client's addresses while it is not connected. */
   address: string
   /** How many values the command has emitted. */
   values: number
-  /** Set at the end: `completed` if the last value has come, even if the subscriber then unsubscribes. */
+  /** Set at the end. It is `completed` once the last value has arrived, even if the subscriber then unsubscribes. */
   outcome?: 'completed' | 'errored' | 'unsubscribed'
   /** Set before `error` is published. */
   error?: unknown

@@ -63,8 +63,8 @@ export interface CommonQueryEvent {
   /** `payload` as text: UTF-8, or UTF-16 if it begins with a byte order mark, which is left out. */
   readonly text: string
   /**
-   * Answers the query. Cold: sends the answer at each subscription, emits `undefined` once the answer is sent, and
-   * completes.
+   * Answers the query, emits `undefined` once the answer is sent, and completes. Nothing is sent until you subscribe,
+   * and each subscription sends the answer again.
    */
   respond(payload?: Payload): Observable<void>
 }
@@ -76,8 +76,8 @@ export interface CommonQueryEvent {
 export type CommonEvent = CommonMemberEvent | CommonUserEvent | CommonQueryEvent
 
 /**
- * A change of one or more members. The agent collects changes for 1 to 3 s into one event. `type` is right, but the
- * status, address and tags of a member may be old. `members()` emits the current values.
+ * A change of one or more members. The agent collects changes for 1 to 3 s into one event. You can rely on `type`, but
+ * a member's status, address and tags may be out of date. `members()` has the current ones.
  */
 export interface MemberEvent extends CommonMemberEvent {
   members: Member[]
@@ -91,18 +91,20 @@ export interface UserEvent extends CommonUserEvent {
 
 /** A query that can be answered. */
 export interface QueryEvent extends CommonQueryEvent {
-  /** The id of the query, valid only on the connection that delivered it. */
+  /** The query's id, which is only valid on the connection on which it arrived. */
   id: number | bigint
   /**
-   * Answers the query. Cold: sends the answer at each subscription, emits `undefined` once the agent has accepted the
-   * answer, and completes. Errors with `RpcError`: `INVALID_QUERY_ID` after the deadline, or `AGENT_ERROR` with a
-   * `reason`. The reason is `ALREADY_ANSWERED` if the node has answered before, and `TOO_LARGE` if the answer is too
-   * large. Errors with `ConnectionError` if the connection that delivered the query has ended.
+   * Answers the query, emits `undefined` once the agent has accepted the answer, and completes. Nothing is sent until
+   * you subscribe, and each subscription sends the answer again.
+   *
+   * It fails with `RpcError` (`INVALID_QUERY_ID`) after the deadline, and with `ConnectionError` if the connection on
+   * which the query arrived has ended. An `RpcError` (`AGENT_ERROR`) has the `reason` `ALREADY_ANSWERED` if the node
+   * has answered before, or `TOO_LARGE` if the answer is too large.
    */
   respond(payload?: Payload): Observable<void>
 }
 
-/** Any event of a stream. `type` distinguishes them. */
+/** Any event of a stream. Check `type` to tell them apart. */
 export type SerfEvent = MemberEvent | UserEvent | QueryEvent
 
 /**

@@ -10,9 +10,9 @@ import {
 } from './event'
 
 /**
- * Passes on the events of these types, and narrows the type of the values accordingly. Works with events of streams and
- * of scripts. Stateless; completes, errors and unsubscribes with its source.
- * @throws TypeError at the call if no type is given, or for a type that no agent sends.
+ * Keeps only the events of these types, and narrows their TypeScript type accordingly. It works in clients and in
+ * handler scripts, has no state, and ends when its source does.
+ * @throws TypeError if you give no type, or one that no agent sends.
  * @example
  * events$.pipe(ofType('member-failed', 'member-leave')).subscribe((event) => console.error(event.members))
  */
@@ -24,9 +24,9 @@ export function ofType<E extends { type: string } = CommonEvent, const T extends
 }
 
 /**
- * Passes on the member events of these types, or of all five types if none is given. Works with events of streams and
- * of scripts. Stateless; completes, errors and unsubscribes with its source.
- * @throws TypeError at the call for any other type.
+ * Keeps only the member events of these types, or of all five if you give none. It works in clients and in handler
+ * scripts, has no state, and ends when its source does.
+ * @throws TypeError for any other type.
  * @example
  * events$.pipe(ofMember('member-join')).subscribe((event) => console.error(event.members))
  */
@@ -38,12 +38,12 @@ export function ofMember<
 }
 
 /**
- * Passes on the user events with one of these names. Works with events of streams and of scripts. Stateless, even with the flags
- * `g` and `y` of a RegExp; completes, errors and unsubscribes with its source.
- * @param name The exact name, a RegExp that matches anywhere in the name, or a function that returns whether a name
- *   matches. Default: every user event.
- * @param more Further names or RegExps.
- * @throws TypeError at the call for anything else, and for a name with a `*`, which is no wildcard.
+ * Keeps only the user events with one of these names. It works in clients and in handler scripts, and ends when its
+ * source does. It has no state, even if a RegExp has the `g` or `y` flag.
+ * @param name The exact name, a RegExp that matches anywhere in it, or a function that returns whether a name matches.
+ *   Default: every user event.
+ * @param more More names or RegExps.
+ * @throws TypeError for anything else, and for a name with a `*`, which is not a wildcard.
  * @example
  * events$.pipe(ofUser('deploy')).subscribe((event) => deploy(event.text))
  */
@@ -55,7 +55,7 @@ export function ofUser<E extends { type: string; name?: string } = CommonEvent>(
 }
 
 /**
- * Passes on the queries with one of these names. Otherwise like {@link ofUser}.
+ * Keeps only the queries with one of these names. Everything else works as in {@link ofUser}.
  * @example
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()
  */
@@ -67,12 +67,11 @@ export function ofQuery<E extends { type: string; name?: string } = CommonEvent>
 }
 
 /**
- * Selects names: a string selects exactly this name, a RegExp the names in which it matches somewhere, and a function
- * the names for which it returns true.
+ * Selects names: a string must equal the name, a RegExp must match somewhere in it, and a function must return true.
  */
 export type NameMatcher = string | RegExp | ((name: string) => boolean)
 
-/** Further names, or the index and the list that `names.map(ofUser)` passes, which are ignored. */
+/** More names, or the index and the list that `names.map(ofUser)` passes, which are ignored. */
 export type MoreNames = (string | RegExp)[] | [index: number, list?: readonly unknown[]]
 
 function filterByType<E extends { type: string }, T extends string>(

@@ -21,9 +21,9 @@ import { type DataOf, type Message, type Outcome, type Parser, readerOf } from '
 /** What {@link parse} does with a bad message. */
 export interface ParseOptions<M> {
   /**
-   * Called for each message that is skipped, with a `SerfError` whose code is `INVALID_PAYLOAD`. To tell the sender of
-   * a query, return `message.respond(error.message)`. If `onError` fails, that is a warning. Default: a warning of the
-   * process, at most once a minute.
+   * Called for each skipped message, with a `SerfError` whose code is `INVALID_PAYLOAD`. To tell the sender of a query,
+   * return `message.respond(error.message)`. If the callback fails, you only get a warning. Default: a process warning,
+   * at most once a minute.
    */
   onError?: ((error: SerfError, message: M) => unknown) | undefined
 }
@@ -32,12 +32,13 @@ export interface ParseOptions<M> {
 const WARNING_INTERVAL = 60_000
 
 /**
- * Reads the payload of each user event, query or response, and emits a copy of the message with the result as `data`.
- * A bad message is skipped and never ends the pipeline. The parser may be async, and messages keep their order. Values
- * without a payload, such as acks and member events, are dropped. Completes, errors and unsubscribes with its source.
- * @param parser A schema of zod, valibot, ArkType or another Standard Schema, which gets the payload as parsed JSON, or
- *   `undefined` if it is empty. For other formats, a function that gets the message, and throws if it is invalid.
- * @throws TypeError at the call for any other parser, and for an option that does not exist.
+ * Reads the payload of each user event, query or response, and emits a copy of the message with the result as `data`. A
+ * bad message is skipped and never ends the pipeline. The parser may be async, and messages keep their order. Values
+ * without a payload, such as acks and member events, are dropped. It ends when its source does.
+ * @param parser A schema from zod, valibot, ArkType or another Standard Schema library. It gets the payload as parsed
+ *   JSON, or `undefined` if that is empty. For other formats, pass a function that gets the message and throws if it is
+ *   invalid.
+ * @throws TypeError for any other parser, or an unknown option.
  * @example
  * stream('user:deploy')
  *   .pipe(parse(({ text }) => new URL(text)))

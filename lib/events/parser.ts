@@ -26,7 +26,7 @@ export type SchemaResult<T> =
 /** A schema for a payload in JSON, or a function that reads a message of the type `M` and throws if it is invalid. */
 export type Parser<M> = StandardSchema<unknown> | ((message: M) => unknown)
 
-/** The type of the data that a parser makes. */
+/** The type of the data that a parser returns. */
 export type DataOf<P> =
   P extends StandardSchema<unknown>
     ? Extract<Awaited<ReturnType<P['~standard']['validate']>>, { issues?: undefined }> extends {

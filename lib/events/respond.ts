@@ -25,9 +25,9 @@ export interface Answerable {
 }
 
 /**
- * What the `project` of {@link respond} may return: a payload or nothing, directly or from a promise, an Observable or
- * another input of RxJS. A promise may also resolve with an Observable. `NoAnswer` is the type of a result that means no
- * answer.
+ * What the function that you pass to {@link respond} may return: a payload or nothing, either directly or from a
+ * promise, an Observable or another `ObservableInput`. A promise may also resolve with an Observable. `NoAnswer` is the
+ * type of a result that means no answer.
  */
 export type Projected<NoAnswer = void> =
   | Payload
@@ -50,22 +50,25 @@ export type NoQuery<E> = [AnswerableOf<E>] extends [never] ? [never] : []
 /** What {@link respond} does after an error. */
 export interface RespondOptions<E> {
   /**
-   * Called with each error of `project` or of sending the answer. To send another answer, return a string, a
-   * `Uint8Array` or a promise of one of these. Any other result is ignored. If that answer cannot be sent either,
-   * `onError` is called again, and the query stays unanswered. If `onError` throws, the pipeline errors.
+   * Called when `project` fails or its answer cannot be sent. To send another answer, return a string, a `Uint8Array`
+   * or a promise of one; any other result is ignored. If that answer cannot be sent either, the callback is called
+   * again, and the query stays unanswered. If it throws, the pipeline fails.
    */
   onError?: ((error: unknown, event: E) => Instead<unknown>) | undefined
 }
 
 /**
- * Answers each query with the first value of `project`. A string or a `Uint8Array` is one value, although both can be
- * iterated. `undefined`, or an Observable without a value, means no answer. Passes on every event: a query when it has
- * been answered or gets no answer, and any other event at once. Queries are answered concurrently, so a slow answer
- * does not delay the others. Stateless; completes with its source, after the last answer. Unsubscribing also
- * unsubscribes the results of `project`. Without `onError`, errors if `project` fails or an answer cannot be sent, with
- * a TypeError if the value is no payload. It is no error if `close()` interrupts an answer, or if another program on
- * the node has answered first.
- * @throws TypeError at the call if `project` is not a function, or for an option that does not exist.
+ * Answers each query with what `project` returns, or with its first value if that is an Observable. A string or a
+ * `Uint8Array` counts as one value. Return `undefined` or an empty Observable to send no answer. Queries are answered
+ * concurrently, so a slow answer does not delay the others.
+ *
+ * It passes on every event: a query once it has been answered or declined, and any other event at once. It has no
+ * state, and completes after its source and the last answer. Unsubscribing also unsubscribes from whatever `project`
+ * has returned.
+ *
+ * Without `onError`, it fails if `project` fails or an answer cannot be sent, with a TypeError if the value is not a
+ * payload. It does not fail if `close()` interrupts an answer, or if another program on the node has answered first.
+ * @throws TypeError if `project` is not a function, or for an unknown option.
  * @example
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()
  */

@@ -3,13 +3,13 @@ import type { Member } from './member'
 import { type MemberCriteria, memberTest } from './member-criteria'
 
 /**
- * Selects members from the maps of `membership()`. Emits the first selection, even if it is empty, and then a new map
- * whenever the selection has changed: a member was added or removed, or is another object. A change of other members
- * emits nothing. Each subscriber has its own state. Completes, errors and unsubscribes with its source; errors if your
- * function throws. Members keep the fields that you have added to them.
- * @param criteria The properties that a member must have, or a function that returns whether to select a member. `{}`
- *   selects all members.
- * @throws TypeError at the call for a criterion or a status that does not exist.
+ * Selects members from the maps of `membership()`. It emits the first selection, even if that is empty, and then a new
+ * map whenever a selected member is added, removed or replaced by another object. Changes to other members emit
+ * nothing. Members keep any fields that you have added. Each subscriber has its own state. It ends when its source
+ * does, and fails if your function throws.
+ * @param criteria The properties that a member must have, or a function that returns whether to select it. `{}` selects
+ *   all members.
+ * @throws TypeError for an unknown criterion or status.
  * @example
  * membership()
  *   .pipe(filterMembers({ status: 'alive', tags: { role: 'web' } }))

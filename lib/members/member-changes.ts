@@ -8,10 +8,10 @@ export type MemberChange<M extends Member = Member> =
   | { type: 'removed'; member: M; previous?: undefined }
 
 /**
- * Emits the changes from map to map, one value for each member that has changed. In the first map, every member is
- * `added`. After each later map come the removed members, then the updated ones (another object for the same name),
- * then the added ones. Applying all changes in order yields the map. Each subscriber starts with no members. Completes,
- * errors and unsubscribes with its source. Members keep the fields that you have added.
+ * Compares each map with the previous one, and emits a value for each member that has changed. Each subscriber starts
+ * with no members, so everyone in the first map is `added`. For later maps, the removed members come first, then the
+ * updated ones (another object under the same name), then the added ones. Applying all changes in order gives you the
+ * map. Members keep any fields that you have added. It ends when its source does.
  * @example
  * membership()
  *   .pipe(memberChanges())

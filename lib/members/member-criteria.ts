@@ -10,12 +10,12 @@ import {
 import { type Member, MEMBER_STATUSES, type MemberStatus } from './member'
 
 /**
- * A member must have all of these properties. A string must be equal to the member's own. A RegExp must match somewhere
- * in it; the flag `g` has no effect.
+ * The properties that a member must have, all at once. A string must be equal to the member's value. A RegExp must
+ * match somewhere in it, and its `g` flag has no effect.
  */
 export interface MemberCriteria {
   name?: string | RegExp | undefined
-  /** One status, or an array of statuses: the member must have one of them. */
+  /** The member's status, or an array of statuses to accept. */
   status?: MemberStatus | readonly MemberStatus[] | undefined
   /** A tag that the member does not have never matches, not even `''` or `/(?:)/`. */
   tags?: Record<string, string | RegExp> | undefined

@@ -1,7 +1,7 @@
 /** A node as Serf lists it. */
 export interface Member {
   name: string
-  /** `10.0.0.1`, `fe80::1` */
+  /** The IP address, such as `10.0.0.1` or `fe80::1`. */
   addr: string
   /** The gossip port, not the RPC port. */
   port: number
@@ -16,8 +16,8 @@ export interface Member {
 }
 
 /**
- * The status of a member, in Serf's own words. A `left` member has told the others that it leaves, or was removed with
- * `forceLeave`. A `failed` member does not respond: it has crashed, lost its network, or was ended without a leave.
+ * A member's status, in Serf's own words. A `left` member has left gracefully, or was removed with `forceLeave`. A
+ * `failed` one does not respond: it has crashed, lost its network, or was stopped without leaving.
  */
 export type MemberStatus = 'none' | 'alive' | 'leaving' | 'left' | 'failed'
 

@@ -1,6 +1,4 @@
-/**
- * The position of a node in the network. The distance of two coordinates estimates the round-trip time (see `rtt()`).
- */
+/** A node's position in the network. {@link rtt} estimates the round-trip time between two coordinates. */
 export interface Coordinate {
   vec: number[]
   /** Seconds. */

@@ -2,13 +2,12 @@ import { asyncScheduler, debounce, defer, type MonoTypeOperatorFunction, of, tap
 import { checkMilliseconds } from '../support/arguments'
 
 /**
- * Holds back each value until no other value has arrived for `quiet` ms, and then emits only the newest. If the source
- * is never quiet, `settle` emits the newest value `atMost` ms after the first value that it holds back. When the source
- * completes, the held value is emitted first. When the source errors, the held value is lost. Each subscriber has its
- * own timers, and unsubscribing clears them.
+ * Holds values back until none has arrived for `quiet` ms, and then emits only the newest. If the source is never
+ * quiet, it emits the newest value `atMost` ms after the first one that it held back. A held value is emitted when the
+ * source completes, but lost when it fails. Each subscriber has its own timers, and unsubscribing clears them.
  * @param quiet In ms, 0 or more.
  * @param atMost In ms, 0 or more. Default: no limit.
- * @throws RangeError at the call for a time below 0, or above the 24.8 days that a timer can hold.
+ * @throws RangeError for a negative time, or one above the 24.8 days that a timer can hold.
  * @example
  * membership().pipe(settle(500, 5_000)).subscribe((members) => writeConfiguration(members))
  */

@@ -32,14 +32,14 @@ import { type KnownMembers, type Members, REJOIN_GRACE } from './known-members'
 /** When `membership` reads the agent's list, and how it treats a restarted agent. */
 export interface MembershipOptions {
   /**
-   * Milliseconds after which the list is read again if no event has arrived. Default: 60,000. If there are several
-   * members, a value above 5,000 counts as 5,000. With 0, the list is only read after events and reconnects.
+   * Milliseconds after which the list is read again if no event has arrived. Default: 60,000. In a cluster of several
+   * members, it is read at least every 5,000 ms. With 0, it is only read after events and reconnects.
    */
   resync?: number | undefined
   /**
-   * Milliseconds that an alive member stays in the map after a reconnect although the agent does not list it. An agent
-   * that has just restarted lists only itself until it has rejoined its cluster. Default: 10,000. With 0, such a member
-   * is removed at once.
+   * How long alive members stay in the map after a reconnect if the agent does not list them, in ms. An agent that has
+   * just restarted lists only itself until it has rejoined its cluster. Default: 10,000. With 0, they are removed at
+   * once.
    */
   rejoinGrace?: number | undefined
 }

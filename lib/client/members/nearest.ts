@@ -6,7 +6,7 @@ import { getCoordinateCall, statsCall } from '../../protocol/calls/agent'
 import { membersCall } from '../../protocol/calls/members'
 import { type Coordinate, rtt } from '../../members/rtt'
 
-/** A member and its estimated round trip. */
+/** A member and its estimated round-trip time. */
 export interface Neighbour {
   member: Member
   /** Milliseconds, estimated from coordinates. */
@@ -15,11 +15,11 @@ export interface Neighbour {
 
 /** Which members `nearest` emits, and from where it measures. */
 export interface NearestOptions {
-  /** The largest number of members, from 1. Default: all. */
+  /** The maximum number of members, at least 1. Default: all. */
   count?: number | undefined
   /** The longest round trip, in ms. Default: no limit. */
   within?: number | undefined
-  /** The node from which the round trips are measured. Default: the agent's own. */
+  /** The node to measure from. Default: the agent's own. */
   from?: string | undefined
 }
 

@@ -23,5 +23,5 @@ export const dropsInLog = (run: Run, clock: Clock): Observable<unknown> =>
     )
   })
 
-/** A line begins with `2026/11/24 03:09:49`. That alone cannot decide, because the agent may be in another time zone. */
+/** A line begins with `2026/11/24 03:09:49`. That is not enough, because the agent may be in another time zone. */
 const isOfThisMoment = (line: string): boolean => Math.abs(Date.now() - Date.parse(line.slice(0, 19))) < 1_500

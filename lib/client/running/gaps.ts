@@ -5,8 +5,8 @@ import type { SharedConnection } from '../reconnecting/shared-connection'
 /** A moment at which streams may have missed events. */
 export interface Gap {
   /**
-   * `reconnected`: events were missed while the connection was lost. `dropped`: the agent dropped events because this
-   * client, or another client of the agent, read too slowly.
+   * `reconnected`: events were missed while the connection was down. `dropped`: the agent dropped events because one of
+   * its clients, not necessarily this one, read too slowly.
    */
   reason: 'reconnected' | 'dropped'
   at: Date

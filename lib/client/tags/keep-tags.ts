@@ -39,8 +39,8 @@ import { WantedTags } from './wanted-tags'
 /** How `keepTags` ends. */
 export interface KeepTagsOptions {
   /**
-   * When this Observable emits, the tags are removed, and `keepTags` completes. Tags that another program on the node
-   * keeps with `keepTags` stay. The removal takes about a second, and never more than 5 s.
+   * When this Observable emits, the tags are removed and `keepTags` completes. A tag stays if another program on the
+   * node keeps it with `keepTags` too. Removing them takes about a second, and never more than 5 s.
    */
   until?: Observable<unknown> | undefined
 }

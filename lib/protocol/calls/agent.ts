@@ -28,16 +28,19 @@ export const monitorCall = (level: LogLevel): Call<string> =>
   })
 
 /**
- * The statistics of an agent. All values are strings, as the agent sends them. The named keys are those of Serf 0.9.4,
- * which sends all of them. Other versions may send fewer or more.
+ * An agent's statistics. All values are strings, as the agent sends them. Serf 0.9.4 sends all the keys that are named
+ * here; other versions may send fewer or more.
  */
 export interface AgentStats {
   agent: { name: string }
   serf: SerfStats & Record<string, string>
   runtime: RuntimeStats & Record<string, string>
-  /** The tags of the agent. */
+  /** The agent's tags. */
   tags: Record<string, string>
-  /** The scripts of the agent by event type and name, such as `user:deploy`. Without a name, the key ends with `:`. */
+  /**
+   * The scripts that the agent was started with, by event type and name, such as `user:deploy`. Without a name, the key
+   * ends with `:`. Reloading the agent does not update this list.
+   */
   event_handlers: Record<string, string>
 }
 
@@ -60,15 +63,15 @@ export interface SerfStats {
   event_time?: string
   /** The Lamport clock of queries. */
   query_time?: string
-  /** How many member changes wait to be passed on. */
+  /** How many member changes are waiting to be gossiped. */
   intent_queue?: string
-  /** How many user events wait to be passed on. */
+  /** How many user events are waiting to be gossiped. */
   event_queue?: string
-  /** How many queries wait to be passed on. */
+  /** How many queries are waiting to be gossiped. */
   query_queue?: string
   /** Whether gossip is encrypted: `true` or `false`. */
   encrypted?: string
-  /** How often the coordinate became invalid and was reset. Absent with `disable_coordinates`. */
+  /** How often the coordinate became invalid and was reset. */
   coordinate_resets?: string
 }
 

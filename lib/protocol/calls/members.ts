@@ -133,7 +133,7 @@ export const memberCall = (name: string): Call<Member | undefined> => ({
   read: (reader) => readMembers(reader).find((member) => member.name === name),
 })
 
-/** The port that an agent joins if an address has none. Source: serf 0.9.4, `DefaultBindPort`. */
+/** The default gossip port. Source: serf 0.9.4, `DefaultBindPort`. */
 export const GOSSIP_PORT = 7946
 
 const readJoined = recordReader(() => ({ joined: 0 }), { Num: ['joined', integer] })

@@ -18,7 +18,7 @@ import { recordReader } from '../record'
 import { bytes, NO_BYTES, string } from '../values'
 import { wireInteger } from '../writer'
 
-/** The acknowledgement of a node that it has received the query. */
+/** A node's acknowledgement that it has received the query. */
 export interface QueryAck {
   type: 'ack'
   from: string
@@ -67,7 +67,7 @@ function readQueryRecord(reader: Reader): QueryAck | QueryResponse | typeof DONE
     : new BinaryResponse(from, payload)
 }
 
-/** Whom a query asks, and when it ends. */
+/** Which nodes a query asks, and when it ends. */
 export interface QueryOptions {
   /** Exact names of the nodes to ask; `[]` asks nobody. Default: all. */
   filterNodes?: readonly string[] | undefined
@@ -78,20 +78,20 @@ export interface QueryOptions {
   /** How many other nodes also relay each answer, for lossy networks: 0 to 255. Default: 0. */
   relayFactor?: number | undefined
   /**
-   * Milliseconds until the agent stops accepting answers. By default, the agent chooses the timeout by its profile and
-   * the size of the cluster: 1.6 to 8 s for up to 9 nodes, 32 s for 1,000 nodes with the profile `wan`.
+   * Milliseconds until the agent stops accepting answers. By default, it depends on the agent's profile and the size of
+   * the cluster: 1.6 to 8 s for up to 9 nodes, and 32 s for 1,000 nodes with the `wan` profile.
    */
   timeout?: number | undefined
   /**
-   * When the query ends: at its deadline (the default), when every alive member that was asked has answered, or when
-   * one condition of a {@link QueryEnd} holds. Every query ends at its deadline at the latest.
+   * When the query ends: at its deadline (the default), when every alive member that was asked has answered, or when a
+   * condition of a {@link QueryEnd} is met. It never runs past its deadline.
    */
   until?: 'deadline' | 'everyone' | QueryEnd | undefined
 }
 
 /**
- * Conditions that end a query before its deadline. Give at least one condition. A second ack or response of a node is
- * neither counted nor emitted.
+ * Conditions that end a query before its deadline. Give at least one. A node's second ack or response is neither
+ * counted nor emitted.
  */
 export interface QueryEnd {
   /** The query ends after this many responses, at least 1. Acks do not count. */
@@ -102,8 +102,8 @@ export interface QueryEnd {
    */
   share?: number | undefined
   /**
-   * The query ends when no answer has arrived for this many ms, at least 1. The time starts with the first answer. With
-   * `requestAck`, an ack is an answer too.
+   * The query ends when no answer has arrived for this many ms, at least 1. The timer starts with the first answer.
+   * With `requestAck`, an ack counts as an answer.
    */
   quiet?: number | undefined
 }
