@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core'
+import { type Browser, type BrowserContext, chromium, type Locator, type Page } from 'playwright-core'
 import {
   type Dashboard,
   type DashboardOptions,
@@ -51,14 +51,16 @@ export async function dashboardOf(
 
 /** Builds the page and starts a browser for the specs of a file. */
 export function withBrowser(): {
-  browser: () => Browser
+  context: () => BrowserContext
   /** The folder with the page. */
   page: () => string
   /** Disposing of the page throws if it had errors, or asked another server. */
-  open: (url: string, options?: BrowserContextOptions) => Promise<Page & AsyncDisposable>
+  open: (url: string, viewport?: { width: number; height: number }) => Promise<Page & AsyncDisposable>
 } {
   let folder: string
   let browser: Browser
+  // The specs share it, because a page with a context of its own takes more than twice the processor time.
+  let context: BrowserContext
   // The specs of a file run side by side, so each of them takes longer.
   jest.setTimeout(180_000)
   beforeAll(async () => {
@@ -69,17 +71,18 @@ export function withBrowser(): {
       executablePath: process.env['CHROMIUM_BIN'] ?? '/usr/bin/chromium',
       args: ['--disable-background-networking'],
     })
+    context = await browser.newContext({ viewport: { width: 1280, height: 860 } })
   })
   afterAll(async () => {
     await browser.close()
     rmSync(folder, { recursive: true })
   })
   return {
-    browser: () => browser,
+    context: () => context,
     page: () => join(folder, 'page'),
-    open: async (url, options = {}) => {
-      const context = await browser.newContext({ viewport: { width: 1280, height: 860 }, ...options })
+    open: async (url, viewport) => {
       const page = await context.newPage()
+      if (viewport) await page.setViewportSize(viewport)
       const problems: string[] = []
       page.setDefaultTimeout(60_000)
       page.on('pageerror', ({ message }) => problems.push(message))
@@ -89,7 +92,7 @@ export function withBrowser(): {
       await page.goto(url)
       return Object.assign(page, {
         [Symbol.asyncDispose]: async () => {
-          await context.close()
+          await page.close()
           expect(problems).toEqual([])
         },
       })

@@ -5,7 +5,7 @@ import { API, dashboardOf, event, filledForm, member, names, post, withBrowser }
 
 const { page: built, open } = withBrowser()
 
-const LAPTOP = { viewport: { width: 1366, height: 650 } }
+const LAPTOP = { width: 1366, height: 650 }
 
 const startFleet = (size: number) => TestAgent.start({ name: API, members: fleet(size) })
 

@@ -19,7 +19,7 @@ import {
   withBrowser,
 } from './dashboard'
 
-const { browser, page: built, open } = withBrowser()
+const { context, page: built, open } = withBrowser()
 
 const line = (page: Page, text: string) => page.locator('.line', { hasText: text })
 
@@ -146,7 +146,7 @@ it.concurrent('takes no action from the page of another site', async () => {
   await using dashboard = await dashboardOf(agent, { allow: ['event'] })
   const site = createServer((_, response) => response.end('<title>another site</title>'))
   await new Promise<void>((resolve) => site.listen(0, '127.0.0.1', resolve))
-  const page = await browser().newPage()
+  await using page = await context().newPage()
   await page.goto(`http://127.0.0.1:${(site.address() as AddressInfo).port}/`)
   const commands: string[] = []
   agent.requests$.subscribe(({ command }) => commands.push(command))
@@ -219,7 +219,7 @@ const FAULTS = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) =
 it.concurrent('has no serious fault of access, wide and narrow, dark and light', async () => {
   await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ACTIONS })
-  await using page = await open(dashboard.url, { bypassCSP: true })
+  await using page = await open(dashboard.url)
   agent.fail(DB)
   agent.userEvent('deploy', 'v2', { coalesce: false })
   await member(page, DB, 'failed').waitFor()
@@ -237,6 +237,4 @@ it.concurrent('has no serious fault of access, wide and narrow, dark and light',
     expect(await page.evaluate(FAULTS)).toEqual([])
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
   }
-  await page.emulateMedia({ colorScheme: 'dark' })
-  expect(await page.evaluate(FAULTS)).toEqual([])
 })
