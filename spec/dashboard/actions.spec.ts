@@ -56,6 +56,8 @@ it.concurrent('Leave ends only the agent that the page has named', async () => {
   await leave(API).waitFor()
   await page.getByRole('button', { name: 'Pause' }).click()
   await failover(first, second)
+  // The page sends a request only after it has handled the last response.
+  for (let count = 0; count < 2; count++) await page.waitForRequest('**/state?*')
   await leave(API).click()
   await outcome(page, `Making ${API} leave failed. The dashboard now uses ${WEB_1}, so nothing was sent.`)
   // It switches while the question is open.

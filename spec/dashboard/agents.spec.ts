@@ -137,7 +137,9 @@ it.concurrent('shows since when an agent runs, and how many keys its cluster has
 })
 
 it.concurrent('an agent that sees the cluster takes over from one that is alone', async () => {
-  const [first, second] = await startCluster({ name: WEB_1 }, { name: DB })
+  const agents = await startCluster({ name: WEB_1 }, { name: DB })
+  await using first = agents[0]
+  await using second = agents[1]
   if (!first || !second) throw new Error('no agents')
   await using lonely = await SerfAgent.start({ name: API })
   await using dashboard = await dashboardOf([lonely, first], { page: built() })
@@ -167,7 +169,7 @@ it.concurrent('an unknown member survives a restart of the dashboard, until it i
     )
     return (await textOf(`${url}metrics`)).match(/(?<=^serf_member_unknown\{member=")[^"]+/gm)?.sort()
   }
-  const first = await start([])
+  await using first = await start([])
   await using page = await open(first.url)
   await member(page, DB).waitFor()
   agent.fail(DB)
@@ -181,14 +183,14 @@ it.concurrent('an unknown member survives a restart of the dashboard, until it i
   // The agent and the dashboard restart together, as when their host reboots.
   await first.close()
   await agent.restart()
-  const second = await start(['dismiss'])
+  await using second = await start(['dismiss'])
   expect(await unknown(second)).toEqual([DB, WEB_1, WEB_2])
   page.on('dialog', (dialog) => void dialog.accept())
   await page.getByRole('button', { name: 'Dismiss', exact: true }).click()
   await page.getByText(`Dismissed ${DB}.`).waitFor()
   await second.close()
 
-  const third = await start(['dismiss'])
+  await using third = await start(['dismiss'])
   expect(await unknown(third)).toEqual([WEB_1, WEB_2])
   await page.getByRole('button', { name: 'Unknown 2' }).click()
   await page.getByRole('button', { name: 'Dismiss 2 unknown members' }).click()

@@ -46,7 +46,9 @@ export async function dashboardOf(
     page: join(EXAMPLE, 'page'),
     ...options,
   })
-  return { ...dashboard, [Symbol.asyncDispose]: dashboard.close }
+  let closed: Promise<void> | undefined
+  const close = () => (closed ??= dashboard.close())
+  return { ...dashboard, close, [Symbol.asyncDispose]: close }
 }
 
 /** Builds the page and starts a browser for the specs of a file. */

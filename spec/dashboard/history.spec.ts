@@ -52,7 +52,7 @@ async function stateWith(history: string): Promise<State> {
 it('keeps the events, and since when a member has failed, in a file that only the user can read', async () => {
   const history = join(folder, 'state', 'agent.jsonl')
   await using agent = await TestAgent.start(CLUSTER)
-  const first = await dashboardOf(agent, { history })
+  await using first = await dashboardOf(agent, { history })
   await agent.streaming('user')
   await until('the members', () => first.cluster.state.members.length > 0)
   agent.userEvent('deploy', 'v1', { coalesce: false })

@@ -176,7 +176,7 @@ it.concurrent('takes no action from the page of another site', async () => {
 
 it.concurrent('while the agent or the server is down, no figure claims to be current', async () => {
   await using agent = await TestAgent.start(CLUSTER)
-  const dashboard = await dashboardOf(agent, { page: built() })
+  await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url)
   const connected = page.locator('[data-word=Connected]')
   await member(page, DB).waitFor()

@@ -135,7 +135,7 @@ function draw(): void {
   )
   const failed = view.members.filter(({ status }) => status === 'failed').length
   const news = view.reason === undefined ? failed > 0 && `${numberOf(failed)} failed` : view.condition
-  document.title = [news, visible(state.health?.name ?? 'Serf')].filter(Boolean).join(' · ')
+  document.title = [news, visible(view.health?.name ?? 'Serf')].filter(Boolean).join(' · ')
   document.documentElement.style.colorScheme = choice('theme').toLowerCase()
 }
 
