@@ -24,8 +24,8 @@ export class Dispatcher {
     })
 
   /**
-   * Runs a command that consists of several calls, and makes a drain wait for all of them. Each has its own `timeout`.
-   * That of the first counts from the subscription, because `tags` may have to wait for its turn.
+   * Runs a command that consists of several calls, and makes a drain wait for all of them. They share one `timeout`.
+   * A query may last longer than that, so each call after a query has its own.
    */
   runSteps<T>(command: string, steps: Steps<T>): Observable<T> {
     const { clock, users } = this.parts
@@ -37,7 +37,7 @@ export class Dispatcher {
       const run: Run = (call) =>
         traced(call, this.address, (observer) => {
           const since = subscribedAt
-          subscribedAt = undefined
+          if (call.command === 'query') subscribedAt = undefined
           return this.begin(call, observer, since)
         })
       return steps(run, clock).pipe(nameInErrors(command), finalize(users.hold(command)))

@@ -61,8 +61,9 @@ export class Operation<T> implements Waiter, Observer<T> {
     const now = this.parts.clock.now()
     if (since !== undefined) this.waited = now - since
     if (this.timeout > 0 && !this.call.endless) this.deadline = now - this.waited + this.timeout
-    if (now < this.deadline) this.send()
-    else this.expire()
+    // `tags` may have waited for earlier changes. Any other call is only late if the process was blocked.
+    if (now >= this.deadline && this.call.ownConnection) this.expire()
+    else this.send()
   }
 
   /** Keeps the shared connection open, and the call alive after a loss. */
