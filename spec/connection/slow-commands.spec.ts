@@ -46,6 +46,16 @@ describe('a command with a connection of its own', () => {
     client.close()
   })
 
+  it('gives join the time for each of many addresses, which the agent tries in turn', async () => {
+    const { agent, client, clock } = virtualClient()
+    agent.silent.add('join')
+    const joining = observe(client.join(Array.from({ length: 20 }, (_, index) => `10.0.0.${index}`)))
+    await clock.pass(599_999)
+    expect(joining.ended).toBe(false)
+    await clock.pass(1)
+    expect(joining.error).toMatchObject({ code: 'TIMEOUT' })
+  })
+
   it('is sent again after a loss if it is a monitor, whichever connection was lost', async () => {
     const { client, agent, clock } = virtualClient()
     const monitor = observe(client.monitor('warn'))

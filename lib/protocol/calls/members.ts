@@ -7,13 +7,14 @@ import {
   checkNonEmpty,
   checkString,
   checkStrings,
+  MAX_TIMEOUT,
   shown,
   withDefaults,
 } from '../../support/arguments'
 import { type Member, MEMBER_STATUSES, type MemberStatus } from '../../members/member'
 import { warnOnce } from '../../support/warning'
 import type { Call } from '../call'
-import { callOf } from '../commands'
+import { callOf, COMMANDS } from '../commands'
 import { looksLikeGlob, mayBeInvalid, mayMatch, namePattern, wholePattern } from '../patterns'
 import { type Reader, throwMalformed } from '../reader'
 import { recordReader } from '../record'
@@ -136,6 +137,12 @@ export const memberCall = (name: string): Call<Member | undefined> => ({
 /** The default gossip port. Source: serf 0.9.4, `DefaultBindPort`. */
 export const GOSSIP_PORT = 7946
 
+/**
+ * An agent tries the addresses one after another, and waits up to this many ms for each: 30 s with the profile `wan`,
+ * and 10 s with `lan`. Source: memberlist, `Join` and `TCPTimeout`.
+ */
+const JOIN_ONE = 30_000
+
 const readJoined = recordReader(() => ({ joined: 0 }), { Num: ['joined', integer] })
 
 export function joinCall(
@@ -152,6 +159,7 @@ export function joinCall(
   return callOf('join', {
     body: { Existing: existing, Replay: checkBoolean(replay, 'the option replay') },
     read: (reader) => readJoined(reader).joined,
+    defaultTimeout: Math.min(Math.max(COMMANDS.join.defaultTimeout, existing.length * JOIN_ONE), MAX_TIMEOUT),
   })
 }
 
