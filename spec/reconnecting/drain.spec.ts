@@ -155,6 +155,13 @@ describe.each(agentKinds)('drain, $kind', ({ start }) => {
     expect(await failureOf(client.members())).toMatchObject(CLOSED)
   })
 
+  it('closes after its limit even if its subscriber has gone', async () => {
+    const query = observe(client.query('nobody', '', { timeout: 60_000 }))
+    await valueOf(client.members())
+    observe(client.drain({ timeout: 100 })).unsubscribe()
+    expect((await query.ends()).error).toMatchObject({ code: 'CLOSED' })
+  })
+
   it('finishes commands and queries, and completes everything that has no end', async () => {
     const endless = [
       observe(client.stream()),

@@ -1,4 +1,4 @@
-import { AsyncSubject, defer, map, merge, NEVER, type Observable, of, share, take, tap } from 'rxjs'
+import { AsyncSubject, defer, map, merge, NEVER, type Observable, of, share, takeUntil, tap } from 'rxjs'
 import { isUnsent, type SerfError } from '../../errors'
 import type { Run } from '../../protocol/call'
 import { leaveCall } from '../../protocol/calls/agent'
@@ -69,9 +69,10 @@ export class Lifecycle {
         unfinished = [...new Set(users.names)]
         this.close('drain()')
       }
+      // The limit holds even if the subscriber leaves, because the drain goes on.
+      if (limit > 0) after$(limit, clock).pipe(takeUntil(this.closed$)).subscribe(giveUp)
       this.beginDrain()
-      return merge(this.closed$, limit === 0 ? NEVER : after$(limit, clock).pipe(tap(giveUp))).pipe(
-        take(1),
+      return this.closed$.pipe(
         map(() => {
           if (unfinished) throw drainTimedOut(addressText, limit, unfinished)
         }),
