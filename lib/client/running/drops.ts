@@ -23,5 +23,11 @@ export const dropsInLog = (run: Run, clock: Clock): Observable<unknown> =>
     )
   })
 
-/** A line begins with `2026/11/24 03:09:49`. That is not enough, because the agent may be in another time zone. */
-const isOfThisMoment = (line: string): boolean => Math.abs(Date.now() - Date.parse(line.slice(0, 19))) < 1_500
+/**
+ * A line begins with `2026/11/24 03:09:49`, usually in our time zone or in UTC. That alone cannot decide which lines
+ * are old, because the agent may be in any zone.
+ */
+function isOfThisMoment(line: string): boolean {
+  const time = line.slice(0, 19)
+  return [time, `${time} UTC`].some((each) => Math.abs(Date.now() - Date.parse(each)) < 1_500)
+}
