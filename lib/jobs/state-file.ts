@@ -1,4 +1,5 @@
 import { linkSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { TextDecoder } from 'node:util' // jest's environment `jsdom` has no global one.
 import { codeOf, messageOf } from '../support/system-error'
 import type { JobState } from './job-state'
 
