@@ -47,7 +47,7 @@ class Resident {
   }
 }
 
-describe.each(agentKinds)('query, on $kind', ({ kind, startCluster }) => {
+describe.each(agentKinds)('query, on $kind', ({ startCluster }) => {
   let cluster: readonly [Agent, Agent, Agent]
   let connection: Connection
   let residents: Resident[]
@@ -98,15 +98,12 @@ describe.each(agentKinds)('query, on $kind', ({ kind, startCluster }) => {
     expect(namesOf(await allAnswersOf(3, query$))).toEqual(everybody)
   })
 
-  // A TestAgent relays nothing.
-  if (kind === 'serf agent') {
-    it('gets an answer that is too large to be relayed, although the agent refuses it', async () => {
-      const query$ = connection.query('long', '', { ...everyone, relayFactor: 1, filterNodes: ['db-3'] })
-      expect((await allAnswersOf(1, query$))[0]?.text).toBe('x'.repeat(950))
-      const refusal = await until('the refusal', () => residents[2]?.refusals.at(-1))
-      expect(refusal).toMatchObject({ code: 'AGENT_ERROR', reason: 'ALREADY_ANSWERED' })
-    })
-  }
+  it('gets an answer that is too large to be relayed, although the agent refuses it', async () => {
+    const query$ = connection.query('long', '', { ...everyone, relayFactor: 1, filterNodes: ['db-3'] })
+    expect((await allAnswersOf(1, query$))[0]?.text).toBe('x'.repeat(950))
+    const refusal = await until('the refusal', () => residents[2]?.refusals.at(-1))
+    expect(refusal).toMatchObject({ code: 'AGENT_ERROR', reason: 'ALREADY_ANSWERED' })
+  })
 
   it('disturbs no other command after it has been unsubscribed', async () => {
     const [first] = await allAnswersOf(1, connection.query('who', '', { timeout: 4_000 }).pipe(take(1)))

@@ -8,7 +8,7 @@ export const everyCommand: Readonly<Record<CommandName, (connection: Connection)
   auth: (connection) => connection.auth('key'),
   event: (connection) => connection.event('deploy'),
   'force-leave': (connection) => connection.forceLeave('nobody'),
-  join: (connection) => connection.join('127.0.0.1:1'),
+  join: (connection) => connection.join([]),
   members: (connection) => connection.members(),
   'members-filtered': (connection) => connection.membersFiltered({ name: 'nobody' }),
   stream: (connection) => connection.stream(),
