@@ -15,7 +15,10 @@ export function isPayload(value: unknown): value is Payload {
  */
 export function payloadBytes(payload: Payload = ''): Buffer | null {
   if (!isPayload(payload))
-    throw new TypeError(`a payload must be a string or a Uint8Array, not ${shown(payload)}`)
+    throw new TypeError(
+      `a payload must be a string or a Uint8Array, not ${shown(payload)}: write JSON.stringify(value), ` +
+        'or undefined if you only want to pass options',
+    )
   return payload.length === 0 ? null : Buffer.from(payload as string)
 }
 

@@ -1,8 +1,8 @@
 import {
   catchError,
+  defaultIfEmpty,
   defer,
   EMPTY,
-  endWith,
   finalize,
   ignoreElements,
   mergeMap,
@@ -107,7 +107,8 @@ export function respond<E>(
         )
       }),
     )
-    return holdingUpDrain(event, answered$).pipe(ignoreElements(), endWith(event))
+    // `endWith` would do the same, but would bring RxJS's schedulers into the bundle for scripts.
+    return holdingUpDrain(event, answered$).pipe(ignoreElements(), defaultIfEmpty(event))
   })
 }
 

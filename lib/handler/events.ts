@@ -1,5 +1,6 @@
 import { defer, type Observable } from 'rxjs'
 import { withDefaults } from '../support/arguments'
+import { Command } from '../support/command'
 import { readEvent } from './read-event'
 import { answerOnce, writeProcessStdout, writeStream } from './script-answer'
 import type { ScriptEvent } from './script-event'
@@ -59,4 +60,4 @@ export function events(sources: EventSources = {}): Observable<ScriptEvent> {
  * @example
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()
  */
-export const events$: Observable<ScriptEvent> = events()
+export const events$: Observable<ScriptEvent> = Command.constant('events$', events())

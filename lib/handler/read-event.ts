@@ -1,5 +1,6 @@
 import { defer } from 'rxjs'
 import { shown } from '../support/arguments'
+import { Command } from '../support/command'
 import { isPayload, type Payload, payloadText } from '../payload'
 import { eventLtime, eventName, eventType, scriptContext } from './environment'
 import { parseMemberLines } from './member-lines'
@@ -29,7 +30,10 @@ export async function readEvent({ env, readStdin, answer }: Script): Promise<Scr
     respond(response: Payload = '') {
       if (!isPayload(response))
         throw new TypeError(`an answer must be a string or a Uint8Array, not ${shown(response)}`)
-      return defer(() => answer(response))
+      return Command.of(
+        'respond',
+        defer(() => answer(response)),
+      ).expectSubscription()
     },
   }
 }

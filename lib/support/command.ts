@@ -31,9 +31,14 @@ export class Command<T> extends Observable<T> {
   }
 
   static of<T>(method: string, source$: Observable<T>): Command<T> {
-    if (!watchesExit) process.once('exit', warnOfUnsent)
-    watchesExit = true
-    return new Command(source$, (latest = { method, subscribed: false }))
+    const call = { method, subscribed: false }
+    remember(call)
+    return new Command(source$, call)
+  }
+
+  /** For an Observable that exists whether or not a program wants it. It only counts as used once it is piped. */
+  static constant<T>(name: `${string}$`, source$: Observable<T>): Command<T> {
+    return new Command(source$, { method: name, subscribed: false })
   }
 
   /** Warns unless the command is subscribed within a second. */
@@ -71,8 +76,15 @@ export class Command<T> extends Observable<T> {
   }
 
   override lift<R>(operator?: Operator<T, R>): Observable<R> {
+    if (!this.call.subscribed) remember(this.call)
     return new Command(this.source$.lift(operator), this.call)
   }
+}
+
+function remember(call: MethodCall): void {
+  if (!watchesExit) process.once('exit', warnOfUnsent)
+  watchesExit = true
+  latest = call
 }
 
 function warnOfUnsent(status: number): void {
@@ -81,6 +93,10 @@ function warnOfUnsent(status: number): void {
     warnAtExit(neverSubscribed(latest))
 }
 
-const neverSubscribed = ({ method }: MethodCall): string =>
-  `${method}() has done nothing, because nobody has subscribed to it. It returns an Observable, not a promise: ` +
-  `write await firstValueFrom(${method}(…)) with firstValueFrom from rxjs, or ${method}(…).subscribe(…).`
+function neverSubscribed({ method }: MethodCall): string {
+  const [name, call] = method.endsWith('$') ? [method, `${method}.pipe(…)`] : [`${method}()`, `${method}(…)`]
+  return (
+    `${name} has done nothing, because nobody has subscribed to it. It is an Observable, not a promise: ` +
+    `write ${call}.subscribe(), or await firstValueFrom(${call}) with firstValueFrom from rxjs.`
+  )
+}

@@ -1,4 +1,4 @@
-import { from, mergeMap, Observable, type ObservableInput, type Subscribable } from 'rxjs'
+import { defer, mergeMap, Observable, type ObservableInput, type Subscribable } from 'rxjs'
 import { isSubscribable } from './arguments'
 
 /**
@@ -9,7 +9,8 @@ export function returnedObservable(result: unknown): ObservableInput<unknown> | 
   if (isSubscribable(result)) return observableOf(result)
   if (typeof (result as Partial<PromiseLike<unknown>> | null | undefined)?.then !== 'function')
     return undefined
-  return from(result as PromiseLike<unknown>).pipe(
+  // RxJS's `from` would bring its schedulers into the bundle for scripts.
+  return defer(() => result as PromiseLike<unknown>).pipe(
     mergeMap((value) => (isSubscribable(value) ? observableOf(value) : [value])),
   )
 }

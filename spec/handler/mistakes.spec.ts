@@ -1,0 +1,47 @@
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { runHandler } from 'serfx/testing'
+import { packedFolder } from '../support/run/packed'
+
+/** Runs a script for the query `deploy`, as an agent would. */
+function run(body: string, payload = '') {
+  const file = join(mkdtempSync(join(packedFolder(), 'script-')), 'script.mjs')
+  writeFileSync(file, `import { events$, ofQuery, parse, respond } from 'serfx/handler'\n${body}`)
+  return runHandler(`'${process.execPath}' '${file}'`, { type: 'query', name: 'deploy', payload })
+}
+
+it.concurrent.each([
+  ["events$.pipe(ofQuery('deploy'), respond(() => 'ok'))", 'events$ has done nothing'],
+  ["events$.subscribe((query) => query.respond('ok'))", 'respond() has done nothing'],
+  ["events$.subscribe(async (query) => await query.respond('ok'))", 'respond() has done nothing'],
+])('a script that forgets to subscribe says so: %s', async (body, warning) => {
+  expect((await run(body)).output).toContain(warning)
+})
+
+it.concurrent.each([
+  ["console.log('ok')", 'ok\n'],
+  ["events$.pipe(respond(() => ['first', 'second'])).subscribe()", 'first'],
+  ["events$.subscribe((query) => query.respond('ok').subscribe())", 'ok'],
+])('no warning gets into the answer of: %s', async (body, answer) => {
+  expect((await run(body)).answer?.text).toBe(answer)
+})
+
+describe('a script with parse', () => {
+  const script = (options = '') =>
+    `events$.pipe(parse(({ text }) => JSON.parse(text), ${options}), respond(({ data }) => data.version)).subscribe()`
+
+  it('answers a good query', async () => {
+    expect((await run(script(), '{"version":"v2"}')).answer?.text).toBe('v2')
+  })
+
+  it('fails for a bad query, so that its warning does not become the answer', async () => {
+    const { answer, exitStatus, output } = await run(script(), '{')
+    expect([answer, exitStatus]).toEqual([undefined, 1])
+    expect(output).toContain('the query "deploy" has an invalid payload')
+  })
+
+  it('can tell the sender what is wrong', async () => {
+    const { answer } = await run(script('{ onError: (error, query) => query.respond(error.code) }'), '{')
+    expect(answer?.text).toBe('INVALID_PAYLOAD')
+  })
+})
