@@ -76,6 +76,8 @@ export class Command<T> extends Observable<T> {
   }
 
   override lift<R>(operator?: Operator<T, R>): Observable<R> {
+    // The Observable of `multicast` and `publish` borrows this method from its source.
+    if (!(this instanceof Command)) return super.lift(operator)
     if (!this.call.subscribed) remember(this.call)
     return new Command(this.source$.lift(operator), this.call)
   }

@@ -1,6 +1,7 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { connect } from 'serfx'
+import { publishReplay, refCount } from 'rxjs'
+import { connect, createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
 import { failureOf } from '../support/observe/failure'
@@ -76,4 +77,12 @@ it('connect emits the values of the Observable that an async function returns, a
   await expect(failureOf(connect(options, () => undefined as never))).rejects.toThrow(
     'must return an Observable',
   )
+})
+
+it('a command works with the operators that borrow its lift', async () => {
+  await using agent = await TestAgent.start()
+  using client = createClient({ port: agent.port, authKey: '' })
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- many programs still use them
+  const shared$ = client.members().pipe(publishReplay(1), refCount())
+  expect(await valueOf(shared$)).toHaveLength(1)
 })
