@@ -18,8 +18,11 @@ export class WriteQueue {
   private waiting: Unwritten[] = []
   private socket: Duplex | undefined
 
+  /** @param mayHaveEnded Whether the socket may have ended without Node having noticed it yet. */
+  constructor(private readonly mayHaveEnded: () => boolean) {}
+
   add(request: Unwritten): void {
-    if (this.socket && this.waiting.length === 0) nextTurn(this.flush)
+    if (this.socket && this.waiting.length === 0) nextTurn(this.flushAfterReading)
     this.waiting.push(request)
   }
 
@@ -27,6 +30,12 @@ export class WriteQueue {
     this.socket = socket
     this.flush()
   }
+
+  /**
+   * A program may have restarted its agent with `execSync`. Node can begin the next turn without reading the sockets,
+   * and a request that is written to a dead socket cannot be sent again.
+   */
+  private readonly flushAfterReading = (): void => (this.mayHaveEnded() ? nextTurn(this.flush) : this.flush())
 
   private readonly flush = (): void => {
     const requests = this.waiting

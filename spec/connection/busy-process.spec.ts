@@ -157,3 +157,13 @@ describe('a process that is stopped', () => {
     }
   }, 120_000)
 })
+
+test('a command does not go to the connection of an agent that has ended while the process was blocked', async () => {
+  await using first = await SerfAgent.start()
+  await using second = await SerfAgent.start()
+  using client = createClient({ addresses: [first, second].map(({ host, port }) => `${host}:${port}`) })
+  await valueOf(client.members())
+  first.signal('SIGKILL')
+  execSync('sleep 0.5')
+  await expect(valueOf(client.event('restarted'))).resolves.toBeUndefined()
+})
