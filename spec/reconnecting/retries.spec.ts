@@ -40,6 +40,16 @@ describe('the connection of a client', () => {
     expect(agent.dials - dials).toBe(10)
   })
 
+  it('is tried within 100 ms for each call while there has never been an agent', async () => {
+    const { client, agent, clock } = virtualClient()
+    agent.refusing = true
+    for (let count = 0; count < 12; count++) {
+      const members = observe(client.members())
+      await clock.pass(100)
+      expect(members.error).toMatchObject({ code: 'ECONNREFUSED' })
+    }
+  })
+
   it('is made again after a loss, with doubling pauses', async () => {
     const { client, agent, clock, status, gaps } = virtualClient({ timeout: 0 })
     const stream = observe(client.stream('user'))

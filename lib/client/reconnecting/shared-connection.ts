@@ -12,6 +12,9 @@ import { connectInTurn, rejectsKey } from './connect-in-turn'
 import type { ConnectionUsers } from './connection-users'
 import { watchForSilence } from './liveness'
 
+/** In ms. Short, so that the next call fails at once too. Not 0, so that `retry()` does not take a whole core. */
+const PAUSE_AFTER_GIVING_UP = 100
+
 interface ConnectionParts {
   readonly options: ResolvedClientOptions
   readonly clock: Clock
@@ -141,16 +144,16 @@ export class SharedConnection {
     const { clock, options, status } = this.parts
     const { addressText, maxRetries, waitOnFirstConnect } = options
     this.lastError = error
+    if (rejectsKey(error)) this.finalError = error
+    // By default, a client does not retry its first connection, so that a wrong address is noticed at once.
+    const limit = this.finalError || !(status.wasEverReady || waitOnFirstConnect) ? 0 : maxRetries
+    const givesUp = this.retries >= limit
     const { duration, weight } = this.backoff.nextPause()
-    this.pause = clock.after(duration, () => {
+    this.pause = clock.after(givesUp ? Math.min(duration, PAUSE_AFTER_GIVING_UP) : duration, () => {
       this.pause = undefined
       if (status.current !== 'idle') this.connect()
     })
-    if (rejectsKey(error)) this.finalError = error
-    // By default, a client does not retry its first connection, so that a wrong address is noticed at once.
-    const limit = status.wasEverReady || waitOnFirstConnect ? maxRetries : 0
-    if (this.finalError || limit === 0) this.giveUp(error)
-    else if (this.retries >= limit) this.giveUp(retriesFailed(addressText, limit, error))
+    if (givesUp) this.giveUp(limit === 0 ? error : retriesFailed(addressText, limit, error))
     else {
       this.retries += weight
       status.moveTo('reconnecting', error)
