@@ -196,6 +196,21 @@ describe('membership', () => {
     expect(await names()).toBe('a')
   })
 
+  it.each([
+    ['a', 'abc'],
+    ['ab', 'ab'],
+  ])(
+    'after an idle time takes the list %s for %s, as only a restarted agent is alone',
+    async (names, expected) => {
+      const { client, clock, lists, maps } = following('abc')
+      await clock.pass(0)
+      maps.unsubscribe()
+      await clock.pass(120_000)
+      lists(...Array.from(names, (name) => memberOf(name)))
+      expect([...(await firstValueFrom(client.membership())).keys()].join('')).toBe(expected)
+    },
+  )
+
   it('removes a member at once that the agent has listed after the reconnect, and then no longer', async () => {
     const { agent, clock, event, lists, shown } = following('abc')
     await clock.pass(0)

@@ -24,6 +24,8 @@ export class KnownMembers {
   /** Times of the clock. `disconnectedAt` is `Infinity` while there is a connection. */
   private reconnectedAt = -Infinity
   private disconnectedAt = Infinity
+  /** Whether the previous connection was closed for lack of use, so that nothing points to a restart. */
+  private wasIdle = false
   /** Subscribers may choose different periods, and the memory must serve all of them. */
   private longestGrace = REJOIN_GRACE
 
@@ -52,7 +54,8 @@ export class KnownMembers {
 
   /** Takes over the agent's list. The map stays the same object if nothing has changed. */
   update(listed: readonly Member[]): void {
-    if (this.graceLeft(this.longestGrace) <= 0) this.unconfirmed.clear()
+    const showsNoRestart = this.wasIdle && listed.length > 1
+    if (showsNoRestart || this.graceLeft(this.longestGrace) <= 0) this.unconfirmed.clear()
     const { members = new Map<string, Member>(), unconfirmed } = this
     if (unconfirmed.size > 0) for (const { name } of listed) unconfirmed.delete(name)
     const changed = listed.filter((member) => {
@@ -75,11 +78,12 @@ export class KnownMembers {
   private onConnected(isReconnect: boolean): void {
     const members = this.current(this.longestGrace)
     this.disconnectedAt = Infinity
-    if (!isReconnect) return
+    if (!members) return
+    this.wasIdle = !isReconnect
     this.members = members
-    const alive = [...(members?.values() ?? [])].filter(({ status }) => status === 'alive')
+    const alive = [...members.values()].filter(({ status }) => status === 'alive')
     this.unconfirmed = new Set(alive.map(({ name }) => name))
     this.reconnectedAt = this.clock.now()
-    this.reconnected$.next()
+    if (isReconnect) this.reconnected$.next()
   }
 }
