@@ -27,6 +27,7 @@ import { NodeTags, type Tags } from './tags/node-tags'
 import { selfOf } from './members/self'
 import { SharedConnection } from './reconnecting/shared-connection'
 import { SharedMemberships } from './members/shared-memberships'
+import { Turns } from './running/turns'
 import { SharedStreams } from './running/shared-streams'
 import { type ClientStatus, StatusMachine } from './status'
 
@@ -52,6 +53,7 @@ export class Client extends Commands {
   private readonly lifecycle: Lifecycle
   private readonly connection: SharedConnection
   private readonly dispatcher: Dispatcher
+  private readonly turns = new Turns()
   private readonly memberships: SharedMemberships
   private readonly tagParts: KeepTagsParts
 
@@ -307,7 +309,8 @@ export class Client extends Commands {
 
   /** @internal */
   protected override run<T>(call: Call<T>): Observable<T> {
-    return this.dispatcher.run(call)
+    if (!call.oneAtATime) return this.dispatcher.run(call)
+    return this.dispatcher.runSteps(call.command, (run) => this.turns.take(run(call)))
   }
 
   /** @internal */

@@ -33,8 +33,8 @@ const READ = { reply: 'body', afterLoss: 'again' } as const
 const STREAM = { reply: 'records', endless: true, afterLoss: 'again' } as const
 /** Commands for which the agent waits for other nodes. */
 const SLOW = { ownConnection: true, defaultTimeout: CLUSTER_TIMEOUT }
-/** Commands of the keyring. */
-const KEYS = { ...SLOW, reply: 'body-even-with-error' } as const
+/** Commands of the keyring. Each is a query, and an agent files queries by their Lamport time (serf/serf.go). */
+const KEYS = { ...SLOW, oneAtATime: true, reply: 'body-even-with-error' } as const
 
 /**
  * Every command of Serf's RPC, with the fields that differ from {@link CALL_DEFAULTS}. To add a command, add a row
@@ -78,6 +78,7 @@ export const CALL_DEFAULTS: Omit<Call<void>, 'command'> = {
   defaultTimeout: LOCAL_TIMEOUT,
   afterLoss: 'never',
   ownConnection: false,
+  oneAtATime: false,
   patternMayBeInvalid: false,
   endsAgent: false,
   keptRecords: 0,

@@ -46,6 +46,18 @@ describe('a command with a connection of its own', () => {
     client.close()
   })
 
+  it('waits for the previous key command, because an agent mixes up two at once', async () => {
+    const { agent, client } = virtualClient()
+    agent.silent.add('install-key').add('use-key')
+    for (const command$ of [client.installKey('k'), client.useKey('k')]) observe(command$)
+    await settle()
+    expect(agent.asked('use-key')).toEqual([])
+    const [install] = agent.asked('install-key')
+    install?.connection.reply(install.seq, {})
+    await settle()
+    expect(agent.asked('use-key')).toHaveLength(1)
+  })
+
   it('gives join the time for each of many addresses, which the agent tries in turn', async () => {
     const { agent, client, clock } = virtualClient()
     agent.silent.add('join')

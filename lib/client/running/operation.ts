@@ -61,7 +61,7 @@ export class Operation<T> implements Waiter, Observer<T> {
     const now = this.parts.clock.now()
     if (since !== undefined) this.waited = now - since
     if (this.timeout > 0 && !this.call.endless) this.deadline = now - this.waited + this.timeout
-    // `tags` may have waited for earlier changes. Any other call is only late if the process was blocked.
+    // `tags` and the key commands may have waited for their turn. Others are only late if the process was blocked.
     if (now >= this.deadline && this.call.ownConnection) this.expire()
     else this.send()
   }

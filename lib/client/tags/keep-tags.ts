@@ -161,7 +161,9 @@ class TagKeeper {
 
   /** Emits when new tags are set, and each time some had to be set again. */
   private check(run: Run): Observable<void> {
-    return this.parts.nodeTags.inTurn(run(statsCall()).pipe(concatMap(({ tags }) => this.correct(run, tags))))
+    return this.parts.nodeTags.turns.take(
+      run(statsCall()).pipe(concatMap(({ tags }) => this.correct(run, tags))),
+    )
   }
 
   private correct(run: Run, tags: Tags): Observable<void> {
