@@ -1,4 +1,16 @@
-import { asyncScheduler, audit, concat, defer, map, of, scheduled, switchMap, tap } from 'rxjs'
+import {
+  asyncScheduler,
+  audit,
+  concat,
+  defer,
+  map,
+  merge,
+  of,
+  scheduled,
+  Subject,
+  switchMap,
+  tap,
+} from 'rxjs'
 import type { Payload } from '../payload'
 import type { Steps } from '../protocol/call'
 import { queryCall, type QueryOptions, type QueryResponse } from '../protocol/calls/queries'
@@ -49,12 +61,15 @@ export function progressOf(
       switchMap((audience) => {
         if (audience.asked.length === 0) return of({ ...snapshot(audience, []), done: true })
         const answers: Answer[] = []
+        // The last snapshot does not wait for the pause, whose timer may be a fake one that nobody advances.
+        const ended = new Subject<void>()
+        const end = (): void => ended.next()
         return concat(
           of(snapshot(audience, answers)),
           run(call).pipe(
             endingWhen(conditions, clock, audience.asked),
-            tap((answer) => answers.push(answer)),
-            audit(() => after$(audience.asked.length * PAUSE_PER_NODE, clock)),
+            tap({ next: (answer) => answers.push(answer), error: end, complete: end }),
+            audit(() => merge(after$(audience.asked.length * PAUSE_PER_NODE, clock), ended)),
             map(() => snapshot(audience, answers)),
           ),
           defer(() => of({ ...snapshot(audience, answers), done: true })),

@@ -3,7 +3,7 @@ import type * as Serfx from 'serfx'
 import { connect, createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { SerfAgent } from '../support/agents/serf-agent'
-import { valueOf } from '../support/observe/values'
+import { valueOf, valuesOf } from '../support/observe/values'
 import { Peer } from '../support/peers/peer'
 
 describe('the fake timers of a test runner', () => {
@@ -68,6 +68,14 @@ describe('the fake timers of a test runner', () => {
     jest.runOnlyPendingTimers()
     expect(Date.now() - before).toBeLessThanOrEqual(60_000)
     await valueOf(client.stats())
+  })
+
+  it('do not keep queryProgress from completing', async () => {
+    await using answering = await TestAgent.start()
+    using client = createClient({ port: answering.port, authKey: '' })
+    answering.onQuery('load', () => '1')
+    jest.useFakeTimers()
+    expect((await valuesOf(client.queryProgress('load'))).at(-1)).toMatchObject({ done: true, missing: [] })
   })
 
   it('rule the deadlines', async () => {
