@@ -177,25 +177,27 @@ describe('keepTags', () => {
     expect(own.tags).toEqual({ role: 'web' })
   })
 
-  it.each(['gives no reply to tags', 'gives no reply to stats', 'refuses for another reason than the size'])(
-    'tries again when the agent %s',
-    async (fault) => {
-      using warnings = recordWarnings()
-      const { client, agent, clock, node: own } = node({ timeout: 1_000 })
-      const set = agent.answers.get('tags')
-      if (fault.startsWith('refuses')) agent.answers.set('tags', () => ({ error: 'timeout waiting' }))
-      else agent.silent.add(fault.split(' ').at(-1) ?? '')
-      const seen = observe(client.keepTags({ a: '1' }))
-      await clock.pass(5_000)
-      expect(seen).toMatchObject({ values: [], ended: false })
-      agent.silent.clear()
-      if (set) agent.answers.set('tags', set)
-      await clock.pass(10_000)
-      expect(seen).toMatchObject({ values: [undefined], ended: false })
-      expect(own.tags).toEqual({ a: '1' })
-      expect(warnings.messages).toHaveLength(fault.startsWith('refuses') ? 1 : 0)
-    },
-  )
+  it.each([
+    'gives no reply to tags',
+    'gives no reply to stats',
+    'gives no reply to stream',
+    'refuses for another reason than the size',
+  ])('tries again when the agent %s', async (fault) => {
+    using warnings = recordWarnings()
+    const { client, agent, clock, node: own } = node({ timeout: 1_000 })
+    const set = agent.answers.get('tags')
+    if (fault.startsWith('refuses')) agent.answers.set('tags', () => ({ error: 'timeout waiting' }))
+    else agent.silent.add(fault.split(' ').at(-1) ?? '')
+    const seen = observe(client.keepTags({ a: '1' }))
+    await clock.pass(5_000)
+    expect(seen).toMatchObject({ values: fault.endsWith('stream') ? [undefined] : [], ended: false })
+    agent.silent.clear()
+    if (set) agent.answers.set('tags', set)
+    await clock.pass(10_000)
+    expect(seen).toMatchObject({ values: [undefined], ended: false })
+    expect(own.tags).toEqual({ a: '1' })
+    expect(warnings.messages).toHaveLength(fault.startsWith('refuses') ? 1 : 0)
+  })
 
   it('sets half a surrogate pair once, although the agent returns another character', async () => {
     const { client, agent, clock, node: own } = node()

@@ -1,5 +1,16 @@
 /** Several programs of a node may keep the same tag. Before one of them removes it, it asks the others. */
-import { catchError, concatMap, EMPTY, ignoreElements, map, type Observable } from 'rxjs'
+import {
+  catchError,
+  concatMap,
+  EMPTY,
+  ignoreElements,
+  map,
+  type Observable,
+  of,
+  retry,
+  throwError,
+} from 'rxjs'
+import { TimeoutError } from '../../errors'
 import { respond } from '../../events/respond'
 import type { Run } from '../../protocol/call'
 import { statsCall } from '../../protocol/calls/agent'
@@ -34,6 +45,11 @@ export function answerOthers(run: Run, keeps: (tag: string) => boolean): Observa
     return kept.length > 0 ? JSON.stringify(kept) : undefined
   }
   return run(streamCall(`query:${KEPT_TAGS_QUERY}`)).pipe(
+    // The agent may be too busy to accept the stream in time. If it cannot be reached at all, the error has `notSent`.
+    retry({
+      delay: (error: unknown) =>
+        error instanceof TimeoutError && !error.notSent ? of('again') : throwError(() => error),
+    }),
     respond(({ text }) => answer(text), { onError: () => undefined }),
     ignoreElements(),
   )
