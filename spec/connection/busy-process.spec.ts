@@ -163,7 +163,7 @@ test('a command does not go to the connection of an agent that has ended while t
   await using second = await SerfAgent.start()
   using client = createClient({ addresses: [first, second].map(({ host, port }) => `${host}:${port}`) })
   await valueOf(client.members())
-  first.signal('SIGKILL')
+  void first.stop()
   execSync('sleep 0.5')
   await expect(valueOf(client.event('restarted'))).resolves.toBeUndefined()
 })

@@ -109,7 +109,7 @@ it.each(['nobody.node.serf', 'gone.node.serf.', 'ab.zone.serf', 'role.serf', 'a 
   async (hostname) => {
     const message = `getaddrinfo ENOTFOUND ${hostname}: no alive member has this name`
     await expect(find(hostname)).rejects.toMatchObject({
-      ...{ code: 'ENOTFOUND', hostname },
+      ...{ code: 'ENOTFOUND', hostname, syscall: 'getaddrinfo' },
       message: expect.stringContaining(message),
     })
   },

@@ -23,6 +23,11 @@ function clientWith(coordinates: Record<string, ReturnType<typeof at>>) {
 }
 
 describe('nearest', () => {
+  it('sorts members with the same round trip by name', async () => {
+    const nearest = await valueOf(clientWith({ a: at(0), b: at(0), c: at(0) }).nearest())
+    expect(nearest.map(({ member }) => member.name)).toEqual(['a', 'b', 'c'])
+  })
+
   it('emits the alive members that have a coordinate, the nearest first', async () => {
     const client = clientWith({ a: at(0), b: at(0.1), c: at(0.05), d: at(0.01) })
     const nearest = await valueOf(client.nearest())

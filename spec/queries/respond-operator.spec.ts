@@ -22,6 +22,7 @@ import {
   type UserEvent,
 } from 'serfx'
 import { events } from 'serfx/handler'
+import { recordWarnings } from '../support/observe/warnings'
 import { marbles } from '../support/time/marbles'
 import { memberEvent, queryEvent, userEvent } from '../support/observe/sample-events'
 
@@ -90,8 +91,10 @@ describe('respond', () => {
     ['an Observable of another library', foreign('FOO'), 'FOO'],
     ['the first chunk of a stream', new Blob(['FOO']).stream(), Buffer.from('FOO')],
     ['the first value of a generator', generated(bytes), bytes],
-  ])('sends %s', async (_name, given, expected) => {
+  ])('sends %s', async (name, given, expected) => {
+    using warnings = recordWarnings()
     expect(await answer(() => given)).toEqual({ sent: [expected], passed: 1 })
+    expect(warnings.messages).toHaveLength(name.endsWith('of a stream') ? 1 : 0)
   })
 
   it.each<[string, Parameters<typeof respond<QueryEvent>>[0]]>([

@@ -74,6 +74,14 @@ describe('of all commands, a client', () => {
       return agent.asked(name).length === 1
     })
     // All subscribers of `leave`, and of one stream, share it.
-    expect(once.sort()).toEqual(['leave', 'stream', 'tags'])
+    expect(once.sort()).toEqual([
+      'install-key',
+      'leave',
+      'list-keys',
+      'remove-key',
+      'stream',
+      'tags',
+      'use-key',
+    ])
   })
 })

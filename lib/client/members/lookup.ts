@@ -74,5 +74,5 @@ function notFound(hostname: string): SerfError {
     `getaddrinfo ENOTFOUND ${hostname}: no alive member has this name (NODE.node.serf) or tag (VALUE.TAG.serf)`,
     'ENOTFOUND',
   )
-  return Object.assign(error, { hostname })
+  return Object.assign(error, { hostname, syscall: 'getaddrinfo' })
 }

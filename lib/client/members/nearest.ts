@@ -42,7 +42,9 @@ export function nearestOf(options: number | NearestOptions = {}): Steps<Neighbou
       switchMap((origin) => (origin ? aliveNeighbours(run, origin) : EMPTY)),
       filter((neighbour) => neighbour.rtt <= within),
       toArray(),
-      map((neighbours) => neighbours.sort((a, b) => a.rtt - b.rtt).slice(0, count)),
+      map((neighbours) =>
+        neighbours.sort((a, b) => a.rtt - b.rtt || (a.member.name < b.member.name ? -1 : 1)).slice(0, count),
+      ),
     )
   }
 }
