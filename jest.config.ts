@@ -20,6 +20,9 @@ const config: Config = {
     '^serfx/(handler|jobs|testing)$': '<rootDir>/lib/$1/index.ts',
   },
   modulePathIgnorePatterns: ['<rootDir>/dist/'],
+  // For `npm run coverage`.
+  collectCoverageFrom: ['lib/**/*.ts'],
+  coverageReporters: ['text-summary', 'html', 'json'],
   // Specs mostly wait for agents, so more of them run at once than there are processors.
   maxWorkers: 4,
   // Nothing is left open when a worker is told to end, yet a busy machine may take longer than the half second
