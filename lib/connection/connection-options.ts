@@ -19,6 +19,7 @@ export interface ConnectionOptions {
   /**
    * How long connecting and each reply may take, in ms; 0 means no limit. Default: 10,000. Commands that wait for other
    * nodes have a longer default: 30,000 for `tags`, and 120,000 for `join`, `leave`, `forceLeave` and the key commands.
+   * With more than four addresses, `join` gets 30,000 for each.
    */
   timeout?: number | undefined
   /**
