@@ -1,6 +1,4 @@
-// A plugin for typedoc that lists the pages of the manual under their first heading instead of the name of the file,
-// each with the text that the table in README.md has beside the link.
-import { readFileSync } from 'node:fs'
+// A plugin for typedoc that lists the pages of the manual under their first heading instead of the name of the file.
 import { resolve } from 'node:path'
 import { Converter } from 'typedoc'
 
@@ -8,7 +6,6 @@ const ROOT = resolve(import.meta.dirname, '..')
 
 /** @param {import('typedoc').Application} application */
 export function load({ converter }) {
-  const summaries = readSummaries()
   converter.on(Converter.EVENT_CREATE_DOCUMENT, (_context, page) => {
     const title = /^# (.+)\n/.exec(page.content[0]?.text ?? '')?.[1]
     if (title === undefined) throw new Error(`${page.name}: the page must begin with a heading of plain text`)
@@ -16,17 +13,8 @@ export function load({ converter }) {
     const isManual = /^(docs\/[^/]+|examples\/.+|CHANGELOG)\.md$/.test(path.slice(ROOT.length + 1))
     page.name = title
     page.content = withPlainHeadings(page.content)
-    page.frontmatter['summary'] = summaries.get(path)
     page.frontmatter['group'] = isManual ? 'Manual' : 'Inside'
   })
-}
-
-/** The texts beside the links in README.md, by the path of the page. */
-function readSummaries() {
-  const rows = readFileSync(resolve(ROOT, 'README.md'), 'utf8').matchAll(
-    /^\| \[[^\]]+\]\(([^)]+)\) \| (.+) \|$/gm,
-  )
-  return new Map(Array.from(rows, ([, path = '', summary]) => [resolve(ROOT, path), summary]))
 }
 
 /**

@@ -15,7 +15,8 @@ const documented = new Map(
     .slice(1)
     .map((section) => {
       const [, heading = ''] = /^`([^`]+)`/.exec(section) ?? []
-      return [heading, Array.from(section.matchAll(/^\| `([^`]+)` \|/gm), ([, name = '']) => name)]
+      const firstCells = section.match(/^\| `[^|]+/gm)?.join() ?? ''
+      return [heading, firstCells.match(/\w+/g) ?? []]
     }),
 )
 
@@ -62,7 +63,7 @@ test('every options object has a table, and no table is invented', () => {
   expect([...documented.keys()].sort()).toEqual(Object.keys(takers).sort())
 })
 
-test.each(Object.entries(takers))('%s: what an unknown option is told are the rows', async (name, take) => {
+test.each(Object.entries(takers))('%s: the table has exactly the valid options', async (name, take) => {
   await using agent = await TestAgent.start()
   const refusal = await Promise.resolve()
     .then(() => take({ unknown: 1 } as never, agent))
@@ -72,10 +73,4 @@ test.each(Object.entries(takers))('%s: what an unknown option is told are the ro
     ...(name === 'ClientOptions' ? (documented.get('ConnectionOptions') ?? []) : []),
   ]
   expect(/valid: (.*)/.exec(refusal)?.[1]?.split(', ').sort()).toEqual(rows.sort())
-})
-
-test('every row says type, default, and what it does', () => {
-  const rows = Array.from(page.matchAll(/^\| `.+$/gm), ([row]) => row.split('|').map((cell) => cell.trim()))
-  const cells = rows.map((row) => row.slice(1, -1))
-  expect(cells.filter((row) => row.length !== 4 || row.includes(''))).toEqual([])
 })

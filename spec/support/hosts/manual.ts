@@ -7,9 +7,9 @@ const root = join(__dirname, '../../..')
 
 /** For each piece of the manual that runs on hosts, a text that only this piece contains, on whichever page it is. */
 const MARKS = {
-  'follow.mjs': '.subscribe(({ member }) => console.log(member.name, member.status))',
-  'answer.mjs': "stream('query:kernel')",
-  'ask.mjs': ".query('kernel'",
+  'follow.mjs': '// follow.mjs',
+  'answer.mjs': '// answer.mjs',
+  'ask.mjs': '// ask.mjs',
   'upcase.mjs': '// upcase.mjs',
   'backup.mjs': '// backup.mjs',
   'peers.mjs': '// peers.mjs',

@@ -1,0 +1,155 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { runHandler, TestAgent } from 'serfx/testing'
+import { replaced } from '../support/hosts/manual'
+import { packedFolder } from '../support/run/packed'
+import { withoutSerf } from '../support/run/processes'
+import { snippets } from '../support/run/snippets'
+import { until } from '../support/time/until'
+
+const root = join(__dirname, '../..')
+const folder = mkdtempSync(join(packedFolder(), 'manual-'))
+mkdirSync(join(folder, 'node_modules'))
+symlinkSync(join(root, 'node_modules/zod'), join(folder, 'node_modules/zod'), 'junction')
+
+/** Saves the program of the manual that has this name in a comment. */
+function save(name: string, edit = (code: string) => code): string {
+  const program = snippets(root).find(({ code }) => code.includes(`// ${name}\n`))
+  if (!program) throw new Error(`the manual has no program ${name}`)
+  writeFileSync(join(folder, name), edit(program.code), { mode: 0o755 })
+  return name
+}
+
+function start(agent: TestAgent, ...words: string[]) {
+  const env = { ...withoutSerf(process.env), SERF_RPC_ADDR: `${agent.host}:${agent.port}` }
+  const child = spawn(process.execPath, words, { cwd: folder, env })
+  const output = { stdout: '', stderr: '' }
+  child.stdout.on('data', (text) => (output.stdout += String(text)))
+  child.stderr.on('data', (text) => (output.stderr += String(text)))
+  const ended = once(child, 'close').then(([status]) => ({ status: status as number | null, ...output }))
+  return {
+    child,
+    output,
+    ended,
+    printed: (text: string) => until(`it prints ${text}`, () => output.stdout.includes(text)),
+    async [Symbol.asyncDispose]() {
+      child.kill('SIGKILL')
+      await ended
+    },
+  }
+}
+
+async function deploy(agent: TestAgent, ...payloads: string[]): Promise<void> {
+  await agent.streaming('user:deploy')
+  for (const payload of payloads) agent.userEvent('deploy', payload, { coalesce: false })
+}
+
+it('ask.mjs prints the answers, and ends with status 1 if no agent runs', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1', members: [{ name: 'web-2' }] })
+  agent.onQuery('kernel', () => 'Linux\n')
+  const stdout = 'web-1 Linux\nweb-2 Linux\n'
+  expect(await start(agent, save('ask.mjs')).ended).toEqual({ status: 0, stdout, stderr: '' })
+  agent.faults.refuse()
+  const stderr = expect.stringMatching(/^ECONNREFUSED .*\n$/) as string
+  expect(await start(agent, 'ask.mjs').ended).toEqual({ status: 1, stdout: '', stderr })
+})
+
+it('on-deploy.mjs survives a bad payload, and ends at SIGTERM', async () => {
+  await using agent = await TestAgent.start()
+  await using program = start(agent, save('on-deploy.mjs'))
+  await deploy(agent, '', '{"version":"1.2.3"}')
+  const file = join(folder, 'version.txt')
+  await until('the version is saved', () => existsSync(file) && readFileSync(file, 'utf8') === '1.2.3')
+  program.child.kill('SIGTERM')
+  expect(await program.ended).toMatchObject({ status: 0, stderr: expect.stringContaining('invalid payload') })
+})
+
+it('in-order.mjs handles one event after another, also after an error', async () => {
+  await using agent = await TestAgent.start()
+  await using program = start(agent, save('in-order.mjs'))
+  await deploy(agent, 'v1', '', 'v2')
+  await program.printed('installed v2\n')
+  expect(program.output.stdout).toBe(
+    'installing v1\ninstalled v1\nfailed: no version\ninstalling v2\ninstalled v2\n',
+  )
+})
+
+it('newest-build.mjs skips old and repeated events', async () => {
+  await using agent = await TestAgent.start()
+  await using program = start(agent, save('newest-build.mjs'))
+  await deploy(agent, ...[7, 7, 5, 8].map((build) => JSON.stringify({ build })))
+  await program.printed('build 8\n')
+  expect(program.output.stdout).toBe('deploying build 7\ndeploying build 8\n')
+})
+
+it('typed.mjs and scale.mjs tell the sender of a bad query what is wrong', async () => {
+  await using agent = await TestAgent.start({ queryTimeout: 30_000 })
+  await using program = start(agent, save('typed.mjs'))
+  await agent.streaming('query:deploy')
+  expect((await agent.query('deploy', '{}'))?.text).toContain('invalid payload: version')
+  expect((await agent.query('deploy', '{"version":"2"}'))?.text).toBe('installing 2')
+  expect(program.output.stderr).toBe('')
+
+  const script = `./${save('scale.mjs')}`
+  const scale = (payload: string) =>
+    runHandler(script, { type: 'query', name: 'scale', payload }, { cwd: folder, timeout: 25_000 })
+  expect((await scale('{"workers":0}')).answer?.text).toContain('invalid payload: workers')
+  expect((await scale('{"workers":3}')).answer?.text).toBe('starting 3 workers')
+})
+
+it('gather.mjs asks a silent node again, and names those without an answer', async () => {
+  const members = [{ name: 'lossy' }, { name: 'silent' }, { name: 'down', status: 'failed' as const }]
+  await using agent = await TestAgent.start({ name: 'web-1', members })
+  let lost = false
+  agent.onQuery('load', ({ node }) => {
+    if (node === 'web-1' || (node === 'lossy' && lost)) return '0.7'
+    lost ||= node === 'lossy'
+    return undefined
+  })
+  const { stdout } = await start(agent, save('gather.mjs')).ended
+  expect(stdout).toBe('lossy 0.7\nweb-1 0.7\nsilent has not answered\ndown has not answered\n')
+})
+
+it('every-node.mjs never restarts a job twice, and ends with status 1 if an answer is missing', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1' })
+  const words: string[] = []
+  agent.onQuery('backup', ({ text }) => void words.push(text))
+  expect(await start(agent, save('every-node.mjs')).ended).toMatchObject({
+    status: 1,
+    stdout: 'web-1 NO ANSWER\n',
+  })
+  await start(agent, 'every-node.mjs', 'check').ended
+  expect(words).toEqual(['restart', 'check', 'check', 'check'])
+})
+
+it('reload.mjs reloads only once more for all events that arrive during a reload', async () => {
+  await using agent = await TestAgent.start()
+  // The first reload lasts until the third event has arrived, and the others end at once.
+  const slow = (code: string) =>
+    replaced(code, '// fetch the configuration here', '; await third') +
+    `const third = new Promise((resolve) =>
+       client.stream('user:config').subscribe(({ text }) => text === '3' && resolve()))
+     third.then(() => setImmediate(process.exit))`
+  await using program = start(agent, save('reload.mjs', slow))
+  await program.printed('reloaded\n')
+  await agent.streaming('user:config')
+  for (const payload of ['1', '2', '3']) agent.userEvent('config', payload, { coalesce: false })
+  expect(await program.ended).toEqual({ status: 0, stdout: 'reloaded\nreloaded\n', stderr: '' })
+})
+
+it('wait-for-agent.mjs waits for a late agent, and ends with status 1 when its time is over', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1' })
+  agent.faults.refuse()
+  const impatient = save('wait-for-agent.mjs', (code) => replaced(code, '60_000', '300'))
+  expect(await start(agent, impatient).ended).toMatchObject({ status: 1 })
+
+  await using program = start(agent, save('wait-for-agent.mjs'))
+  await program.printed('ECONNREFUSED')
+  await agent.faults.accept()
+  expect(await program.ended).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('running on web-1'),
+  })
+})
