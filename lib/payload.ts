@@ -16,11 +16,17 @@ export function isPayload(value: unknown): value is Payload {
 export function payloadBytes(payload: Payload = ''): Buffer | null {
   if (!isPayload(payload))
     throw new TypeError(
-      `a payload must be a string or a Uint8Array, not ${shown(payload)}: write JSON.stringify(value), ` +
-        'or undefined if you only want to pass options',
+      `a payload must be a string or a Uint8Array, not ${shown(payload)}: ${adviceFor(payload)}`,
     )
   return payload.length === 0 ? null : Buffer.from(payload as string)
 }
+
+const adviceFor = (payload: unknown): string =>
+  ['timeout', 'until', 'retries', 'parse', 'filterNodes', 'filterTags', 'coalesce'].some(
+    (option) => option in Object(payload),
+  )
+    ? 'if these are options, write undefined before them'
+    : 'write JSON.stringify(value)'
 
 /** The text of a payload: UTF-8, or UTF-16 if it begins with a byte order mark, which is left out. */
 export function payloadText(payload: Buffer): string {

@@ -8,7 +8,7 @@ import { noticesFor } from './build-notices.mjs'
 
 const MAX_BYTES = 56 * 1024
 /** The errors, and modules of Node that cost no time, because Node has loaded them before the script begins. */
-const MAY_REQUIRE = ['../errors.js', 'node:buffer', 'node:fs', 'node:util']
+const MAY_REQUIRE = ['../errors.js', 'node:buffer', 'node:fs', 'node:timers', 'node:util']
 
 const require = createRequire(import.meta.url)
 const rxjs = dirname(require.resolve('rxjs/package.json'))

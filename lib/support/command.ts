@@ -1,27 +1,11 @@
-/** Notices commands that are never subscribed, such as `await client.event('deploy')`, which sends nothing. */
 /* eslint-disable @typescript-eslint/no-deprecated -- RxJS 7 has no other way than `lift` to follow a `pipe` */
 import { Observable, type Operator, type Subscription } from 'rxjs'
-import { warnAtExit, warnOnce } from './warning'
+import { expectSubscription, type MethodCall, onCreated, onSubscribed } from './unsent'
 
-/** How long after an `await` a command may still be subscribed without a warning, in ms. */
-const DELAY = 1_000
-/** A program may prepare any other command and never need it. These are only made for their effect. */
-const HAS_EFFECT = /^(event|tags|keepTags|join|forceLeave|(install|use|remove)Key)$/
-
-/** One call of a method. The commands that `pipe` makes from it share this object. */
-interface MethodCall {
-  readonly method: string
-  subscribed: boolean
-}
-
-/** The calls that should be subscribed at once, each with the timer of its warning. */
-const expected = new Map<MethodCall, NodeJS.Timeout>()
-/** The latest call, unless any command has been subscribed since. */
-let latest: MethodCall | undefined
-let anySubscribed = false
-let watchesExit = false
-
-/** An Observable that behaves exactly like its source. */
+/**
+ * An Observable that behaves exactly like its source, but notices if it is never subscribed, as in
+ * `await client.event('deploy')`.
+ */
 export class Command<T> extends Observable<T> {
   constructor(
     private readonly source$: Observable<T>,
@@ -32,7 +16,7 @@ export class Command<T> extends Observable<T> {
 
   static of<T>(method: string, source$: Observable<T>): Command<T> {
     const call = { method, subscribed: false }
-    remember(call)
+    onCreated(call)
     return new Command(source$, call)
   }
 
@@ -43,15 +27,7 @@ export class Command<T> extends Observable<T> {
 
   /** Warns unless the command is subscribed within a second. */
   expectSubscription(): this {
-    const { call } = this
-    if (call.subscribed || expected.has(call)) return this
-    const timer = setTimeout(() => {
-      expected.delete(call)
-      warnOnce(neverSubscribed(call))
-    }, DELAY)
-    expected.set(call, timer)
-    // In jsdom, a timer is a number.
-    ;(timer as Partial<NodeJS.Timeout>).unref?.()
+    expectSubscription(this.call)
     return this
   }
 
@@ -60,45 +36,19 @@ export class Command<T> extends Observable<T> {
    * would resolve with its value, and no longer with the command.
    */
   get then(): undefined {
-    this.expectSubscription()
+    expectSubscription(this.call)
     return undefined
   }
 
   override subscribe(...observer: unknown[]): Subscription {
-    const { call } = this
-    call.subscribed = anySubscribed = true
-    latest = undefined
-    if (expected.size > 0) {
-      clearTimeout(expected.get(call))
-      expected.delete(call)
-    }
+    onSubscribed(this.call)
     return this.source$.subscribe(...(observer as []))
   }
 
   override lift<R>(operator?: Operator<T, R>): Observable<R> {
     // The Observable of `multicast` and `publish` borrows this method from its source.
     if (!(this instanceof Command)) return super.lift(operator)
-    if (!this.call.subscribed) remember(this.call)
+    if (!this.call.subscribed) onCreated(this.call)
     return new Command(this.source$.lift(operator), this.call)
   }
-}
-
-function remember(call: MethodCall): void {
-  if (!watchesExit) process.once('exit', warnOfUnsent)
-  watchesExit = true
-  latest = call
-}
-
-function warnOfUnsent(status: number): void {
-  for (const call of expected.keys()) warnAtExit(neverSubscribed(call))
-  if (latest && status === 0 && (!anySubscribed || HAS_EFFECT.test(latest.method)))
-    warnAtExit(neverSubscribed(latest))
-}
-
-function neverSubscribed({ method }: MethodCall): string {
-  const [name, call] = method.endsWith('$') ? [method, `${method}.pipe(…)`] : [`${method}()`, `${method}(…)`]
-  return (
-    `${name} has done nothing, because nobody has subscribed to it. It is an Observable, not a promise: ` +
-    `write ${call}.subscribe(), or await firstValueFrom(${call}) with firstValueFrom from rxjs.`
-  )
 }

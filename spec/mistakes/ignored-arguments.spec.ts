@@ -39,6 +39,8 @@ describe('an argument that would be ignored', () => {
     ['keepTags', [{ role: 'api' }, new Subject()], 'not an Observable: write { until }'],
     ['query', ['load', '', { until: timer(100) }], 'not an Observable: write { responses, share, quiet }'],
     ['query', ['load', '', new AbortController().signal], 'must be an object'],
+    ['gather', ['load', { retries: 2 }], 'write undefined before them'],
+    ['event', ['deploy', { version: 2 }], 'write JSON.stringify(value)'],
     ['event', ['deploy', '', { coalesce: null }], 'must be true or false, not null'],
   ])('is a TypeError: %s %j', (method, given, advice) => {
     expectTypeError(() => call(Reflect.get(client, method), ...given), advice)

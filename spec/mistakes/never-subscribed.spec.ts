@@ -40,6 +40,16 @@ it.concurrent.each([
   ],
   ['is only called', "await firstValueFrom(client.stats()); client.event('a')", ['event']],
   ['is all that a program has', "client.stream('query').pipe(respond(() => 'pong'))", ['stream']],
+  [
+    'is only called, again and again',
+    "const ticks = setInterval(() => client.event('tick'), 300); await once(process, 'warning'); clearInterval(ticks)",
+    ['event'],
+  ],
+  [
+    'is subscribed just before process.exit',
+    "client.event('a').subscribe(); await client.close(); process.exit(0)",
+    ['event'],
+  ],
   ['is connect with a callback', 'connect({}, (error, connection) => {})', ['connect']],
   [
     'is the listener of a signal',
@@ -65,8 +75,10 @@ it.concurrent('a program that subscribes to its commands gets no warning', async
     await lastValueFrom(event$)
     await lastValueFrom(concat(timer(1_500), client.event('c')))
     await lastValueFrom(connect(async ({ event }) => event('d')))
-    const unused$ = client.membership()`
-  expect(await run(body)).toEqual({ status: 0, warned: [], events: 4 })
+    await firstValueFrom(client.event('e'))
+    const unused$ = client.membership()
+    process.exit(0)`
+  expect(await run(body)).toEqual({ status: 0, warned: [], events: 5 })
 })
 
 it('connect emits the values of the Observable that an async function returns, and refuses no result', async () => {
