@@ -61,7 +61,7 @@ const FRAMEWORKS = {
     packages: ['next', 'react', 'react-dom', 'typescript@5', '@types/react'],
     files: { 'app/layout.tsx': NEXT_LAYOUT },
     build: ['node_modules/next/dist/bin/next', 'build'],
-    start: ['node_modules/next/dist/bin/next', 'start'],
+    start: ['node_modules/next/dist/bin/next', 'start', '--hostname', '127.0.0.1'],
   },
 }
 
@@ -123,7 +123,7 @@ async function tryOut(name, framework) {
   const address = { PORT: String(port), SERF_RPC_ADDR: `${agent.host}:${agent.port}`, SERF_RPC_AUTH: '' }
   const service = spawn(process.execPath, framework.start, {
     cwd: folder,
-    env: { ...process.env, ...address, NEXT_MANUAL_SIG_HANDLE: 'true' },
+    env: { ...process.env, ...address, HOST: '127.0.0.1', NEXT_MANUAL_SIG_HANDLE: 'true' },
     stdio: ['ignore', 'ignore', 'inherit'],
     signal: AbortSignal.timeout(60_000),
   })
