@@ -47,7 +47,9 @@ function refuseIgnored(name: string, parameters: string, count: number, given: r
     throw new TypeError(
       `${name} takes no callback: write ${call}.subscribe(callback), or await firstValueFrom(${call})`,
     )
-  if (count === 0 && looksIntended(given[0]))
+  // `leave(member)` would end the wrong agent.
+  const isMemberToLeave = name === 'leave' && 'addr' in Object(given[0])
+  if (count === 0 && (looksIntended(given[0]) || isMemberToLeave))
     throw new TypeError(`${name} takes no arguments. ${INSTEAD[name] ?? `Write ${call}`}`)
   if (count > 0 && given.slice(count).some((each) => looksIntended(each) || isPlainObject(each)))
     throw new TypeError(`${name} has got too many arguments: write ${call}`)
@@ -55,12 +57,14 @@ function refuseIgnored(name: string, parameters: string, count: number, given: r
 
 /** A name or a filter. Other values do no harm, such as the result of an earlier command that `then` passes on. */
 function looksIntended(value: unknown): boolean {
-  const isCriterion = (each: unknown): boolean =>
-    ['string', 'boolean'].includes(typeof each) || isPattern(each)
   if (!Array.isArray(value) && !isPlainObject(value)) return typeof value === 'string' || isPattern(value)
   const entries = Object.entries(value).filter(([, each]) => each !== undefined)
-  return entries.length > 0 && entries.every(([key, each]) => key === 'tags' || isCriterion(each))
+  return entries.length > 0 && entries.every(isCriterion)
 }
+
+/** Whether a filter could have this entry. Results also have numbers, bytes or other objects. */
+const isCriterion = ([key, value]: [string, unknown]): boolean =>
+  /^(status|tags?)$/i.test(key) || ['string', 'boolean'].includes(typeof value) || isPattern(value)
 
 /** Whether these are the arguments of `process.on('SIGTERM', client.drain)`, which subscribes to nothing. */
 const isSignal = ([name, number]: readonly unknown[]): boolean =>

@@ -1,6 +1,7 @@
 import { catchError, type Observable, of, Subject, switchMap, throwError, timer } from 'rxjs'
 import { type Client, Connection, createClient, ofQuery, ofUser, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
+import { memberOf } from '../support/agents/member-of'
 import { observe } from '../support/observe/recording'
 import { thrown } from '../support/observe/thrown'
 import { valueOf, valuesOf } from '../support/observe/values'
@@ -27,6 +28,9 @@ describe('an argument that would be ignored', () => {
     ['leave', ['db-1', { prune: true }], 'forceLeave(node)'],
     ['leave', [['db-1', 'db-2']], 'forceLeave(node)'],
     ['leave', [{ node: 'db-1', prune: true }], 'forceLeave(node)'],
+    ['leave', [memberOf('db-1')], 'forceLeave(node)'],
+    ['members', [{ status: ['failed', 'left'] }], 'membersFiltered('],
+    ['members', [{ Tags: { role: 'web' } }], 'membersFiltered('],
     ['members', ['web-1'], 'membersFiltered('],
     ['members', [/^web/], 'membersFiltered('],
     ['members', [{ role: 'web' }], 'membersFiltered('],
