@@ -24,7 +24,9 @@ interface Issue {
  */
 export function invalidPayload(message: Invalid, problem: unknown): SerfError {
   const { issues } = Object(problem) as { issues?: unknown }
-  const reason = Array.isArray(issues) ? issuesText(issues as Issue[], message.text) : thrownText(problem)
+  const reason = Array.isArray(issues)
+    ? issuesText(issues as Issue[], message.text)
+    : thrownText(problem, message.text)
   return new SerfError(`${titleOf(message)} has an invalid payload: ${inOneLine(reason)}`, 'INVALID_PAYLOAD')
 }
 
@@ -46,22 +48,25 @@ function issuesText(issues: readonly Issue[], payload: string): string {
   return texts.join('; ') + (payload.trim() === '' ? ' (the payload is empty)' : '')
 }
 
-/**
- * Schemas end a message with the value: `but received "x"` (valibot), `(was "x")` (ArkType), `, actual "x"` (Effect).
- * zod 4 only names its type there, which stays, but it quotes unknown keys.
- */
-const withoutValues = (text: string, payload: string): string =>
-  text
-    .replace(
-      /[,:]?(?: but)? (?:received|\(was|actual) (?!(?:undefined|null|string|number|boolean|array|object)$).*/is,
-      '',
-    )
-    .replace(/(["'`])(.+?)\1/gs, (quote, _, content: string) => (payload.includes(content) ? '"…"' : quote))
+/** How schemas append the value: `but received "x"` (valibot), `(was "x")` (ArkType), `, actual "x"` (Effect). */
+const VALUE_AT_END = /(?:(?:,|:| but) received| \(was|, actual) (.*)/is
+/** zod names only the type of the value there. */
+const TYPE_NAME = /^(?:undefined|null|string|number|boolean|array|object)$/
+/** A shorter payload could be a part of any word. */
+const MIN_REMOVED_LENGTH = 4
 
-/** An unknown parser may quote anything, so its message ends before the first quotation mark or bracket. */
-function thrownText(thrown: unknown): string {
+/** Removes what a message quotes from the payload. */
+function withoutValues(message: string, payload: string): string {
+  const whole = payload.trim()
+  return (whole.length < MIN_REMOVED_LENGTH ? message : message.replaceAll(whole, '…'))
+    .replace(VALUE_AT_END, (end, value: string) => (TYPE_NAME.test(value) ? end : ''))
+    .replace(/(["'`])(.+?)\1/gs, (quote, _, content: string) => (payload.includes(content) ? '"…"' : quote))
+}
+
+function thrownText(thrown: unknown, payload: string): string {
   const text = messageOf(thrown)
   if ((Object(thrown) as Partial<Error>).name === 'SyntaxError' && /\bJSON\b/.test(text))
     return `it is not JSON${/ at position \d+/.exec(text)?.[0] ?? ''}`
-  return text.replace(/["'`{[].*/s, '…').slice(0, MAX_ISSUE_LENGTH)
+  // Decoders such as msgpackr append what they have read so far, as JSON.
+  return withoutValues(text.replace(/[{[].*/s, '…'), payload).slice(0, MAX_ISSUE_LENGTH)
 }

@@ -40,6 +40,9 @@ export type DataOf<P> =
 
 export type Outcome = { data: unknown; error?: undefined } | { error: SerfError }
 
+/** These would read every message as `[object Object]`. */
+const READ_TEXT: readonly unknown[] = [JSON.parse, Number, String, parseInt, parseFloat]
+
 /** Returns a function that never throws or rejects. It only returns a promise if the parser does. */
 export function readerOf<M extends Message>(
   parser: Parser<M>,
@@ -53,6 +56,10 @@ export function readerOf<M extends Message>(
         () => parser['~standard'].validate(jsonIn(message)),
         (result) => (result.issues ? failed(message, result) : { data: result.value }),
       )
+  if (READ_TEXT.includes(parser)) {
+    const name = (parser as unknown) === JSON.parse ? 'JSON.parse' : parser.name
+    throw new TypeError(`${what} gets the whole message: write ({ text }) => ${name}(text)`)
+  }
   if (typeof parser === 'function')
     return (message) =>
       outcomeOf(

@@ -35,7 +35,7 @@ const takers: Record<string, (options: never, agent: TestAgent) => unknown> = {
   QueryOptions: (options) => client.query('x', '', options),
   QueryEnd: (until) => client.query('x', '', { until }),
   GatherOptions: (options) => client.gather('x', '', options),
-  ParseOptions: (options) => parse(String, options),
+  ParseOptions: (options) => parse(({ text }) => text, options),
   ReachabilityOptions: client.reachability,
   MembershipOptions: client.membership,
   KeepTagsOptions: (options) => client.keepTags({}, options),

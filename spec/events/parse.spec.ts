@@ -150,7 +150,15 @@ describe('parse', () => {
     ['zod', z.array(z.number()), `[${'"hunter2",'.repeat(40)}1]`, /2: .*received string; and 37 more$/],
     ['zod in a function', ({ text }) => z.number().parse(text), 'hunter2', /expected number/],
     ['msgpackr', ({ payload }) => unpack(payload) as unknown, '\u0001hunter2', /end of buffer/],
-    ['a rejection', ({ text }) => Promise.reject(new Error(`no user '${text}'`)), 'hunter2', /no user …$/],
+    ['BigInt', ({ text }) => BigInt(text), 'hunter2', /Cannot convert … to a BigInt/],
+    [
+      'a message of its own',
+      () => Promise.reject(new Error(`can't read "version"`)),
+      'hunter2',
+      /can't read "version"$/,
+    ],
+    ['zod', z.number('the actual count is missing'), '"hunter2"', /the actual count is missing$/],
+    ['a rejection', ({ text }) => Promise.reject(new Error(`no user '${text}'`)), 'hunter2', /no user '…'$/],
   ])('says what is wrong, and does not quote the payload: %s', async (_, parser, payload, reason) => {
     const [error] = (await parsed(parser, payload)).errors
     expect(error?.message).toMatch(reason)
@@ -190,6 +198,11 @@ describe('parse', () => {
 
   it.each([undefined, {}, 'json'])('refuses the parser %j at the call', (parser) => {
     expect(() => parse(parser as never)).toThrow(/must be a Standard Schema.* or a function/)
+  })
+
+  it('refuses a function that expects text, and shows the right form', () => {
+    expect(() => parse(JSON.parse as never)).toThrow('write ({ text }) => JSON.parse(text)')
+    expect(() => parse(Number)).toThrow('write ({ text }) => Number(text)')
   })
 
   it('infers the type of data, and keeps that of the message', () => {
