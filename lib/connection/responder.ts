@@ -7,9 +7,9 @@ import { respondCall } from '../protocol/calls/queries'
 /**
  * - `closed`: the query takes no further answer, because it has one, is past its deadline or has lost its connection.
  * - `declined`: a subscriber has finished with the query, and will send nothing more.
- * - `failed`: this answer was too large or was cancelled, and another one may follow.
+ * - `open`: an answer may still follow. This one was too large or was cancelled, or `parse` has passed the query on.
  */
-type AnswerOutcome = 'closed' | 'declined' | 'failed'
+type AnswerOutcome = 'closed' | 'declined' | 'open'
 
 /** Called when an answer to a query begins. Returns a function to call at its end. */
 export type BeginAnswer = (query: QueryEvent) => (outcome: AnswerOutcome) => void
@@ -21,11 +21,11 @@ export function responderOf(run: Run, beginAnswer: BeginAnswer = () => () => und
       const answer$ = run(respondCall(query.id, payload))
       return defer(() => {
         const end = beginAnswer(query)
-        let outcome: AnswerOutcome = 'failed'
+        let outcome: AnswerOutcome = 'open'
         return answer$.pipe(
           tap({
             next: () => (outcome = 'closed'),
-            error: (error: unknown) => (outcome = isTooLarge(error) ? 'failed' : 'closed'),
+            error: (error: unknown) => (outcome = isTooLarge(error) ? 'open' : 'closed'),
             finalize: () => end(outcome),
           }),
         )
@@ -33,7 +33,7 @@ export function responderOf(run: Run, beginAnswer: BeginAnswer = () => () => und
     },
     hold(query) {
       const end = beginAnswer(query)
-      return () => end('declined')
+      return (passedOn = false) => end(passedOn ? 'open' : 'declined')
     },
   }
 }

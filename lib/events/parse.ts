@@ -6,6 +6,7 @@ import {
   filter,
   finalize,
   ignoreElements,
+  map,
   mergeMap,
   type Observable,
   type OperatorFunction,
@@ -15,7 +16,8 @@ import { checkOptions, shown } from '../support/arguments'
 import { returnedObservable } from '../support/returned'
 import { messageOf } from '../support/system-error'
 import { isQueryScript, warn } from '../support/warning'
-import { ANSWER, type SendAnswer } from './event'
+import { ANSWER } from './event'
+import { HeldQueries } from './held-queries'
 import { type DataOf, type Message, type Outcome, type Parser, readerOf } from './parser'
 
 /** What {@link parse} does with a bad message. */
@@ -59,30 +61,30 @@ export function parse<M extends Message, P extends Parser<M>>(
   if (typeof onError !== 'function')
     throw new TypeError(`the option onError must be a function, not ${shown(onError)}`)
 
-  const skip = (message: M & { [ANSWER]?: SendAnswer }, error: SerfError): Observable<never> => {
-    // `drain()` waits for `onError`, and after that no longer for this query.
-    const release = message[ANSWER]?.hold()
-    return defer(() => returnedObservable(onError(error, message)) ?? EMPTY).pipe(
+  const skip = (message: M, error: SerfError): Observable<never> =>
+    defer(() => returnedObservable(onError(error, message)) ?? EMPTY).pipe(
       ignoreElements(),
       catchError((failure: unknown) => {
         warnRarely(`onError has failed: ${messageOf(failure)}`)
         return EMPTY
       }),
-      finalize(() => release?.()),
     )
-  }
 
   return (source$) =>
-    defer(() =>
-      source$.pipe(
+    defer(() => {
+      const held = new HeldQueries()
+      return source$.pipe(
         filter((message) => 'payload' in Object(message)),
+        map((message) => held.add(message)),
         concatMap(inOrder(read)),
-      ),
-    ).pipe(
-      mergeMap(([message, outcome]) =>
-        outcome.error ? skip(message, outcome.error) : [withData(message, outcome.data as DataOf<P>)],
-      ),
-    )
+        mergeMap(([message, outcome]) =>
+          defer(() =>
+            outcome.error ? skip(message, outcome.error) : [withData(message, outcome.data as DataOf<P>)],
+          ).pipe(finalize(() => held.release(message, { passedOn: !outcome.error }))),
+        ),
+        finalize(() => held.releaseAll()),
+      )
+    })
 }
 
 /**

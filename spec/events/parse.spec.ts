@@ -1,7 +1,7 @@
 import { inspect } from 'node:util'
 import { expectTypeOf } from 'expect-type'
 import { pack, unpack } from 'msgpackr'
-import { concatMap, from, mergeMap, NEVER, of, type OperatorFunction, pipe, Subject } from 'rxjs'
+import { concatMap, from, mergeMap, NEVER, of, type OperatorFunction, pipe, Subject, tap } from 'rxjs'
 import {
   createClient,
   ofQuery,
@@ -236,7 +236,7 @@ describe('parse', () => {
 
 describe('drain with parse', () => {
   async function draining(payload: string, pipeline: OperatorFunction<QueryEvent, unknown>) {
-    const { agent, client } = virtualClient()
+    const { agent, client, clock } = virtualClient()
     observe(pipeline(client.stream('query')))
     await settle()
     agent.emit({ ...(queryEvent(1) as object), Payload: Buffer.from(payload) })
@@ -245,6 +245,7 @@ describe('drain with parse', () => {
     await settle()
     return {
       drained,
+      clock,
       answers: () => agent.asked('respond').map(({ body }) => String((body as { Payload: Buffer }).Payload)),
     }
   }
@@ -252,16 +253,31 @@ describe('drain with parse', () => {
   it('waits for a query that is still being parsed, and for its answer', async () => {
     let finish: (version: string) => void = () => undefined
     const slow = () => new Promise<string>((resolve) => (finish = resolve))
-    const { drained, answers } = await draining('x', (queries$) =>
+    const { drained, answers, clock } = await draining('x', (queries$) =>
       queries$.pipe(
         parse(slow),
         respond(({ data }) => data),
       ),
     )
+    await clock.pass(20_000)
     expect(drained.ended).toBe(false)
     finish('1')
     await drained.ends()
     expect(answers()).toEqual(['1'])
+  })
+
+  it('waits for a parsed query that is answered later with its own method', async () => {
+    const parsed: QueryEvent[] = []
+    const { drained } = await draining(
+      '{"version":"1"}',
+      pipe(
+        parse(Deploy),
+        tap((query) => parsed.push(query)),
+      ),
+    )
+    expect(drained.ended).toBe(false)
+    observe(parsed[0]?.respond('ok') ?? NEVER)
+    await drained.ends()
   })
 
   it('does not wait for a bad query, which onError can answer', async () => {
