@@ -129,6 +129,17 @@ describe('client', () => {
     expect(clock.due()).toEqual([])
   })
 
+  it('completes all streams if one of them calls close() during a drain', async () => {
+    const { client, agent } = virtualClient({ waitOnFirstConnect: true })
+    agent.refusing = true
+    client.stream('user').subscribe({ complete: client.close })
+    const others = [observe(client.stream('query')), observe(client.monitor()), observe(client.draining$)]
+    await settle()
+    observe(client.drain())
+    for (const other of others) expect(other).toMatchObject({ completed: true, error: undefined })
+    expect(others[2]?.values).toEqual([undefined])
+  })
+
   it('sends leave once and ends, even if the subscriber has gone after it was sent', async () => {
     const { client, agent, status } = virtualClient()
     agent.silent.add('leave')

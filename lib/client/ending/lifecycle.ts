@@ -1,4 +1,16 @@
-import { AsyncSubject, defer, map, merge, NEVER, type Observable, of, share, takeUntil, tap } from 'rxjs'
+import {
+  AsyncSubject,
+  defer,
+  map,
+  merge,
+  NEVER,
+  type Observable,
+  of,
+  share,
+  take,
+  takeUntil,
+  tap,
+} from 'rxjs'
 import { isUnsent, type SerfError } from '../../errors'
 import type { Run } from '../../protocol/call'
 import { leaveCall } from '../../protocol/calls/agent'
@@ -38,7 +50,9 @@ export class Lifecycle {
   private leaving$: Observable<void> | undefined
 
   /** Emits when the client begins to end, in whichever way, and completes. Replayed. */
-  readonly draining$: Observable<void> = defer(() => (this.phase === 'open' ? this.draining : of(undefined)))
+  readonly draining$: Observable<void> = defer(() =>
+    this.phase === 'open' ? this.draining.pipe(take(1)) : of(undefined),
+  )
   /** Emits the reason when the client has ended, and completes. Always comes after `draining$`. Replayed. */
   readonly closed$: Observable<SerfError> = this.closed
 
@@ -98,14 +112,11 @@ export class Lifecycle {
 
   /** Changes the phase before it completes the streams, because `repeat()` subscribes again at once. */
   private beginEnd(phase: Phase, by: EndedBy): SerfError {
-    const wasOpen = this.phase === 'open'
     const reason = clientClosed(this.parts.addressText, by)
     this.phase = phase
     this.reason = reason
-    if (wasOpen) {
-      this.draining.next()
-      this.draining.complete()
-    }
+    // If a subscriber calls `close()` meanwhile, that call reaches the remaining subscribers before it closes.
+    this.draining.next()
     return reason
   }
 
