@@ -197,19 +197,17 @@ describe('membership', () => {
   })
 
   it.each([
-    ['a', 'abc'],
-    ['ab', 'ab'],
-  ])(
-    'after an idle time takes the list %s for %s, as only a restarted agent is alone',
-    async (names, expected) => {
-      const { client, clock, lists, maps } = following('abc')
-      await clock.pass(0)
-      maps.unsubscribe()
-      await clock.pass(120_000)
-      lists(...Array.from(names, (name) => memberOf(name)))
-      expect([...(await firstValueFrom(client.membership())).keys()].join('')).toBe(expected)
-    },
-  )
+    ['abc', 'a', 'abc'],
+    ['abc', 'ab', 'ab'],
+    ['ab', 'a', 'a'],
+  ])('that knew %s, was idle, and then reads %s, shows %s', async (before, names, expected) => {
+    const { client, clock, lists, maps } = following(before)
+    await clock.pass(0)
+    maps.unsubscribe()
+    await clock.pass(120_000)
+    lists(...Array.from(names, (name) => memberOf(name)))
+    expect([...(await firstValueFrom(client.membership())).keys()].join('')).toBe(expected)
+  })
 
   it('removes a member at once that the agent has listed after the reconnect, and then no longer', async () => {
     const { agent, clock, event, lists, shown } = following('abc')
@@ -262,6 +260,18 @@ describe('membership', () => {
       expect([...(late.values.at(-1)?.keys() ?? [])]).toEqual(['a', 'b', 'c'])
     },
   )
+
+  it('gives a new subscriber the last known members after a second if the agent is frozen', async () => {
+    const { agent, client, clock, maps } = following('ab')
+    await clock.pass(0)
+    maps.unsubscribe()
+    agent.silent.add('members')
+    const late = observe(client.membership())
+    await clock.pass(999)
+    expect(late.values).toEqual([])
+    await clock.pass(1)
+    expect(late.values).toEqual(maps.values)
+  })
 
   it('outlives a lost connection and a slow agent before its first list', async () => {
     const { agent, clock, maps } = following('a')

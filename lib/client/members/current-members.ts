@@ -1,4 +1,4 @@
-import { catchError, defer, map, merge, NEVER, type Observable, of, share, take, throwIfEmpty } from 'rxjs'
+import { catchError, map, merge, NEVER, type Observable, of, share, take, throwIfEmpty } from 'rxjs'
 import { nameInErrors } from '../../connection/connection-errors'
 import { RpcError, SerfError, TimeoutError } from '../../errors'
 import { Broadcast } from '../../support/broadcast'
@@ -9,8 +9,6 @@ import type { MembershipParts } from './membership'
 
 /** How long the members are kept up to date after a lookup, in ms, so that the next one needs no new list. */
 const KEEP_UP_TO_DATE = 1_000
-/** How long a lookup waits for an agent that does not answer, in ms, before it uses the last known members. */
-const WAIT_FOR_AGENT = 1_000
 
 /**
  * Emits the members for one `lookup`, and completes. It falls back on the last known members, also after the client has
@@ -28,10 +26,7 @@ export function currentMembers(
       resetOnRefCountZero: () => after$(KEEP_UP_TO_DATE, clock),
     }),
   )
-  const timedOut$ = defer(() => {
-    const wait = known.current(REJOIN_GRACE) ? WAIT_FOR_AGENT : limit
-    return wait === 0 ? NEVER : timeout$(wait, clock)
-  }).pipe(
+  const timedOut$ = (limit === 0 ? NEVER : timeout$(limit, clock)).pipe(
     map(() => {
       throw new TimeoutError(`no agent has answered within ${limit} ms (the option timeout)`)
     }),

@@ -24,8 +24,8 @@ export class KnownMembers {
   /** Times of the clock. `disconnectedAt` is `Infinity` while there is a connection. */
   private reconnectedAt = -Infinity
   private disconnectedAt = Infinity
-  /** Whether the previous connection was closed for lack of use, so that nothing points to a restart. */
-  private wasIdle = false
+  /** Whether the previous connection was lost, and not closed for lack of use. */
+  private wasLost = false
   /** Subscribers may choose different periods, and the memory must serve all of them. */
   private longestGrace = REJOIN_GRACE
 
@@ -54,9 +54,10 @@ export class KnownMembers {
 
   /** Takes over the agent's list. The map stays the same object if nothing has changed. */
   update(listed: readonly Member[]): void {
-    const showsNoRestart = this.wasIdle && listed.length > 1
-    if (showsNoRestart || this.graceLeft(this.longestGrace) <= 0) this.unconfirmed.clear()
     const { members = new Map<string, Member>(), unconfirmed } = this
+    // Without a lost connection, only a restart explains that several members are gone and the agent is alone.
+    const mayHaveRestarted = this.wasLost || (listed.length === 1 && members.size > 2)
+    if (!mayHaveRestarted || this.graceLeft(this.longestGrace) <= 0) unconfirmed.clear()
     if (unconfirmed.size > 0) for (const { name } of listed) unconfirmed.delete(name)
     const changed = listed.filter((member) => {
       const before = members.get(member.name)
@@ -79,7 +80,7 @@ export class KnownMembers {
     const members = this.current(this.longestGrace)
     this.disconnectedAt = Infinity
     if (!members) return
-    this.wasIdle = !isReconnect
+    this.wasLost = isReconnect
     this.members = members
     const alive = [...members.values()].filter(({ status }) => status === 'alive')
     this.unconfirmed = new Set(alive.map(({ name }) => name))

@@ -26,6 +26,7 @@ import { streamCall } from '../../protocol/calls/events'
 import { membersCall } from '../../protocol/calls/members'
 import { checkMilliseconds, withDefaults } from '../../support/arguments'
 import { after$, type Clock } from '../../support/clock'
+import { timeout$ } from '../../support/timeout'
 import type { ClientStatus } from '../status'
 import { type KnownMembers, type Members, REJOIN_GRACE } from './known-members'
 
@@ -67,6 +68,8 @@ export interface MembershipParts {
 const PAUSE = 50
 /** The upper limit of `resync` if there are several members, in ms. */
 const CLUSTER_RESYNC = 5_000
+/** How long a first subscriber waits for an agent that is frozen or out of reach, in ms. */
+const WAIT_FOR_AGENT = 1_000
 
 /**
  * Emits the agent's list as a map by name, then a new map after each change. It reads the whole list after each event,
@@ -79,26 +82,30 @@ export function membershipOf(
 ): Observable<Members> {
   const list$ = run(membersCall()).pipe(retry({ delay: afterTimeoutOrLoss }))
   const events$ = run(streamCall(MEMBER_EVENT_TYPES))
-  const agentDown$ = status$.pipe(filter((status) => status === 'reconnecting'))
+  /** Emits when the last known members are better than waiting. */
+  const noAnswer$ = merge(
+    status$.pipe(filter((status) => status === 'reconnecting')),
+    timeout$(WAIT_FOR_AGENT, clock),
+  )
   const resync$ = defer(() => {
     // An agent without a cluster reports every change with an event, so `CLUSTER_RESYNC` does not apply.
     const limit = (known.current(rejoinGrace)?.size ?? 0) > 1 ? CLUSTER_RESYNC : Infinity
     return resync === 0 ? NEVER : after$(Math.min(resync, limit), clock)
   })
-  /** @param left How much of the grace period remained when the list was last read. */
-  const graceEnd$ = (left: number): Observable<void> =>
-    left > 0 ? after$(Math.max(0, known.graceLeft(rejoinGrace)), clock) : NEVER
+  const graceEnd$ = defer(() => after$(Math.max(0, known.graceLeft(rejoinGrace)), clock))
 
   return defer(() => {
     /** Whether the list may have changed since it was last requested. */
     const outdated = new BehaviorSubject(true)
-    let graceLeft = 0
-    const updated$ = defer(() => merge(outdated.pipe(filter(Boolean)), resync$, graceEnd$(graceLeft))).pipe(
+    let wasReadInGrace = false
+    const updated$ = defer(() =>
+      merge(outdated.pipe(filter(Boolean)), resync$, wasReadInGrace ? graceEnd$ : NEVER),
+    ).pipe(
       take(1),
       tap(() => outdated.next(false)),
       switchMap(() => list$),
       tap((listed) => {
-        graceLeft = known.graceLeft(rejoinGrace)
+        wasReadInGrace = known.graceLeft(rejoinGrace) > 0
         known.update(listed)
       }),
       repeat({ delay: () => after$(PAUSE, clock) }),
@@ -112,7 +119,7 @@ export function membershipOf(
       ignoreElements(),
       endWith(undefined),
     )
-    return merge(reconnected$, updated$, agentDown$).pipe(
+    return merge(reconnected$, updated$, noAnswer$).pipe(
       map(() => known.current(rejoinGrace)),
       filter((members) => members !== undefined),
       distinctUntilChanged(sameObjects),
