@@ -29,8 +29,8 @@ export interface GatherOptions extends Pick<
   'filterNodes' | 'filterTags' | 'relayFactor' | 'timeout'
 > {
   /**
-   * How many more times to ask the nodes that have not answered. Each round may take a whole `timeout`. If a node's
-   * answer was lost, it handles the query again. Default: 0.
+   * How many more times to ask the nodes that have not answered. If a node's answer was lost, it handles the query
+   * again. Each round may take a whole `timeout`, or several if more than about 60 nodes are silent. Default: 0.
    */
   retries?: number | undefined
   /** A schema or a function that reads each response, as for the {@link parse} operator. */
