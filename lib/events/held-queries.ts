@@ -16,7 +16,8 @@ export class HeldQueries {
     this.releases.delete(message)
   }
 
+  /** For an unsubscribe. The subscriber may just have taken a query, as `firstValueFrom` does, and answer it later. */
   releaseAll(): void {
-    for (const message of this.releases.keys()) this.release(message, { passedOn: false })
+    for (const message of this.releases.keys()) this.release(message, { passedOn: true })
   }
 }

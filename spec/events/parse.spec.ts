@@ -1,7 +1,7 @@
 import { inspect } from 'node:util'
 import { expectTypeOf } from 'expect-type'
 import { pack, unpack } from 'msgpackr'
-import { concatMap, from, mergeMap, NEVER, of, type OperatorFunction, pipe, Subject, tap } from 'rxjs'
+import { concatMap, from, mergeMap, NEVER, of, type OperatorFunction, pipe, Subject, take, tap } from 'rxjs'
 import {
   createClient,
   ofQuery,
@@ -273,6 +273,7 @@ describe('drain with parse', () => {
       pipe(
         parse(Deploy),
         tap((query) => parsed.push(query)),
+        take(1),
       ),
     )
     expect(drained.ended).toBe(false)

@@ -12,7 +12,7 @@ it.each<[string, () => unknown, string]>([
   ],
   [
     'a logger as onError',
-    () => parse(String, { onError: console as never }),
+    () => parse(({ text }) => text, { onError: console as never }),
     'the option onError must be a function',
   ],
   [
