@@ -37,7 +37,7 @@ const textOf = ({ type, names, change = '', payload }: ShownEvent): string =>
   `${type} ${names.join(', ')} ${change} ${payloadText(payload)}`
 
 function row(event: ShownEvent): TemplateResult {
-  const { id, at, type, names, ltime, redelivered, firstAt } = event
+  const { id, at, type, names, change, ltime, redelivered, firstAt } = event
   const again = `delivered again${firstAt === undefined ? '' : `, first at ${timeOf(firstAt)}`}`
   const key = `event ${id}`
   return html`<details class="event" data-kind=${kindOf(event)} data-type=${type} @toggle=${trackOpen(key)}>
@@ -48,12 +48,13 @@ function row(event: ShownEvent): TemplateResult {
         ${description(event)} ${redelivered ? html`<small>${again}</small>` : nothing}
         ${ltime === undefined ? nothing : html`<small class="extra">ltime ${ltime}</small>`}
       </span>
+      ${change ? html`<bdi class="change">${visible(change)}</bdi>` : nothing}
     </summary>
     ${names.length > NAMES_SHOWN && isOpen(key) ? html`<p class="more">${nameList(names)}</p>` : nothing}
   </details>`
 }
 
-function description({ type, names, change = '', payload, completeUntil }: ShownEvent): TemplateResult {
+function description({ type, names, payload, completeUntil }: ShownEvent): TemplateResult {
   const [name = ''] = names
   if (type === 'gap') {
     const since = completeUntil === undefined ? '' : ` since ${timeOf(completeUntil)}`
@@ -63,8 +64,7 @@ function description({ type, names, change = '', payload, completeUntil }: Shown
     return html`<bdi class="name">${visible(name)}</bdi>
       <bdi class="payload">${visible(payloadText(payload))}</bdi>`
   return html`${names.length > 1 ? html`<b class="name">${countOf(names.length, 'member')}</b>` : nothing}
-  ${names.length > NAMES_SHOWN ? nothing : nameList(names)}
-  ${change && html`<bdi class="change">${visible(change)}</bdi>`}`
+  ${names.length > NAMES_SHOWN ? nothing : nameList(names)}`
 }
 
 /** Why events may be missing, by the reason of the gap. */

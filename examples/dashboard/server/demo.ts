@@ -41,14 +41,12 @@ export async function startDemo(): Promise<TestAgent> {
   agent.onQuery('version', ({ node }) => (node === SILENT ? undefined : tagsOf(node)?.['version']))
   agent.onQuery('uptime', ({ node }) => (node === SILENT ? undefined : `${Math.floor(process.uptime())} s`))
 
-  const log = (text: string) => agent.log(`agent: Received event: ${text}`)
   let turn = 0
   setInterval(() => {
     turn++
     for (let count = BURSTS[turn % BURSTS.length] ?? 0; count > 0; count--) {
       const [event, payload] = EVENTS[(turn + count) % EVENTS.length] ?? EVENTS[0]
       agent.userEvent(event, payload, { coalesce: false })
-      log(`user-event: ${event}`)
     }
     if (turn % 7 === 0) void agent.query('uptime')
     if (turn % 60 === 10) agent.fail(UNSTEADY)
@@ -57,7 +55,6 @@ export async function startDemo(): Promise<TestAgent> {
       const step = turn / 6 - 1
       const { name, tags } = deployed[step % deployed.length] ?? { name: agent.name }
       agent.update(name, { ...tags, version: `1.${5 + Math.floor(step / deployed.length)}.0` })
-      log('member-update')
     }
   }, 2_500).unref()
   return agent

@@ -27,6 +27,8 @@ export interface AgentOptions {
 const RETRY_DELAY = 1_000
 /** How often the dashboard checks which agents could take over, in ms. */
 const CHECK_INTERVAL = 2_000
+/** In a large outage, an agent that has not heard of it yet seems better for a moment. So it must stay better. */
+const CHECKS_TO_SWITCH = 3
 
 /** Reads the cluster through one agent at a time. Another one takes over if that agent is down or cut off. */
 export function followAgents({ addresses, authKey = '' }: AgentOptions, cluster: Cluster): Subscription {
@@ -37,9 +39,14 @@ export function followAgents({ addresses, authKey = '' }: AgentOptions, cluster:
   const followed$ = defer(() => {
     current = nextAgent(cluster.state.agents, current)
     const address = addresses[current] ?? ''
-    // Only a new answer counts, because the last one of a frozen agent may describe a cluster that no longer exists.
+    // Only new answers count, because the last one of a frozen agent may describe a cluster that no longer exists.
+    const leads = new Map<number, number>()
     const better$ = checked$.pipe(
-      filter((index) => seesBetter(cluster.state.agents[index], cluster.state.agents[current])),
+      filter((index) => {
+        const { agents } = cluster.state
+        leads.set(index, seesBetter(agents[index], agents[current]) ? (leads.get(index) ?? 0) + 1 : 0)
+        return leads.get(index) === CHECKS_TO_SWITCH
+      }),
     )
     return readAgent(address, authKey, cluster).pipe(
       catchError((error: unknown) => {

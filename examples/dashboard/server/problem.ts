@@ -47,11 +47,11 @@ export function problemOf(error: unknown, hasAnswered: boolean): Problem {
   }
 }
 
-/** The problems of all agents in one sentence, and their remedies. */
+/** The problems of all agents, and their remedies. */
 export function summaryOf(agents: readonly Agent[]): { error: string; remedy: string } {
   const down = agents.flatMap(({ problem, ...agent }) => (problem ? { ...agent, ...problem } : []))
   return {
-    error: down.map(({ name = 'The agent', address, error }) => `${name} at ${address} ${error}`).join('; '),
+    error: down.map(({ name = 'The agent', address, error }) => `${name} at ${address} ${error}`).join('. '),
     remedy: [...new Set(down.map(({ remedy }) => remedy))].join(' '),
   }
 }
