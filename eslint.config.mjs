@@ -6,7 +6,17 @@ import prettier from 'eslint-config-prettier'
 
 export default defineConfig(
   // The fixtures and released programs are written as users write, or as they must not.
-  { ignores: ['**/dist', '.dist-*', '.snippets', 'site', 'spec/fixtures', 'spec/package/released'] },
+  {
+    ignores: [
+      '**/dist',
+      '.dist-*',
+      '.snippets',
+      'coverage',
+      'site',
+      'spec/fixtures',
+      'spec/package/released',
+    ],
+  },
   {
     files: ['**/*.ts'],
     extends: [tseslint.configs.strictTypeChecked, rxjsX.configs.recommended],

@@ -106,7 +106,8 @@ export function noTurnInTime(command: string, timeout: number): SerfError {
 /** @param waited How long the command had waited for earlier commands before it was sent, in ms. */
 export function noReplyAfterWait({ message }: TimeoutError, waited: number): TimeoutError {
   return new TimeoutError(
-    `${message}. Before it was sent, the command had waited ${Math.round(waited)} ms for earlier commands of this client`,
+    `${message}. Before it was sent, the command had waited ${Math.round(waited)} ms ` +
+      'for earlier commands of this client',
   )
 }
 
