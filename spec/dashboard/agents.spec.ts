@@ -30,6 +30,8 @@ it.concurrent(
     await third.stop()
     await member(page, DB, 'failed').waitFor()
 
+    // Otherwise it may reach the restarted agent, and deliver the old events, before the dashboard is connected.
+    await second.freeze()
     await using again = await first.restarted()
     await member(page, DB, 'unknown')
       .getByText(/last seen alive \d\d:\d\d/)
@@ -42,6 +44,7 @@ it.concurrent(
     expect(metrics).toContain(`serf_member_unknown{member="${DB}",last_status="failed"} 1`)
     expect(metrics).not.toContain(`serf_member_status{member="${DB}"`)
     // The agent knows nothing of the events of before until another one joins it.
+    second.signal('SIGCONT')
     await serf(second, 'join', again.gossip)
     await member(page, WEB_1).waitFor()
     await event(page, /deploy.*delivered again, first at/s).waitFor()

@@ -8,7 +8,8 @@ const SHOWN = 300
 
 /** The number of events in the last minutes, as bars in three colours. A grey area means that no agent answered. */
 export function chart({ rates, events, now, asOf }: View): TemplateResult {
-  const start = (asOf ?? now) / 1_000 - SHOWN
+  // The chart moves by whole bars, so that the browser has nothing to paint in between.
+  const start = RATE_SECONDS * Math.ceil((asOf ?? now) / 1_000 / RATE_SECONDS) - SHOWN
   const top = roundedUp(Math.max(0, ...rates.map(({ member, user, query }) => member + user + query)))
   const bars = (height: (rate: Rate) => number) =>
     rates

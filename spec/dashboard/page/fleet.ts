@@ -1,9 +1,8 @@
 import type { Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
-import { fleet } from '../../examples/dashboard/server/fleet'
-import { API, dashboardOf, event, filledForm, member, names, post, withBrowser } from './dashboard'
-
-const { page: built, open } = withBrowser()
+import { fleet } from '../../../examples/dashboard/server/fleet'
+import { API, dashboardOf, event, filledForm, member, names, post } from '../dashboard'
+import { built, open } from './browser'
 
 const LAPTOP = { width: 1366, height: 650 }
 

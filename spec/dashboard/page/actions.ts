@@ -1,22 +1,10 @@
 import type { Dialog, Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
-import { ACTIONS } from '../../examples/dashboard/state'
-import { SerfAgent } from '../support/agents/serf-agent'
-import { until } from '../support/time/until'
-import {
-  API,
-  CLUSTER,
-  dashboardOf,
-  DB,
-  event,
-  filledForm,
-  member,
-  names,
-  WEB_1,
-  withBrowser,
-} from './dashboard'
-
-const { page: built, open } = withBrowser()
+import { ACTIONS } from '../../../examples/dashboard/state'
+import { SerfAgent } from '../../support/agents/serf-agent'
+import { until } from '../../support/time/until'
+import { API, CLUSTER, dashboardOf, DB, event, filledForm, member, names, WEB_1 } from '../dashboard'
+import { built, open } from './browser'
 
 /** Waits for what the page says about the last action, after its time. */
 const outcome = (page: Page, text: string) =>

@@ -1,0 +1,227 @@
+import { readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import type { Page } from 'playwright-core'
+import { TestAgent } from 'serfx/testing'
+import { ACTIONS } from '../../../examples/dashboard/state'
+import { until } from '../../support/time/until'
+import { API, CLUSTER, dashboardOf, DB, event, filledForm, member, names, WEB_1, WEB_2 } from '../dashboard'
+import { built, context, open } from './browser'
+
+const line = (page: Page, text: string) => page.locator('.line', { hasText: text })
+
+it.concurrent('shows what other nodes send as text', async () => {
+  const image = '<img src=x onerror="document.title=1">'
+  await using agent = await TestAgent.start({
+    name: API,
+    members: [
+      { name: image, tags: { '<b>role': '<script>1</script>' } },
+      { name: 'right\u202eeman-to-left' },
+    ],
+  })
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  await member(page, API).waitFor()
+  expect((await names(page)).sort()).toEqual([image, API, 'right⟨202e⟩eman-to-left'])
+  agent.userEvent('<i>u</i>', '<svg onload=document.title=3>\u2066', { coalesce: false })
+  agent.userEvent('bytes', Uint8Array.of(0, 0xff), { coalesce: false })
+  agent.log('<u>line</u>', 'warn')
+  await event(page, '<svg onload=document.title=3>⟨2066⟩').waitFor()
+  await event(page, '0x00ff').waitFor()
+  await line(page, '<u>line</u>').waitFor()
+  expect(await page.locator('main :is(img, script, u)').count()).toBe(0)
+  expect(await page.title()).toBe(API)
+})
+
+it.concurrent('filters, sorts and opens members, also by keyboard and in a link', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  await member(page, DB).waitFor()
+  agent.fail(WEB_2)
+  await member(page, WEB_2, 'failed').waitFor()
+  expect(await names(page)).toEqual([WEB_2, API, DB, WEB_1])
+  expect(await page.title()).toBe(`1 failed · ${API}`)
+
+  await page.keyboard.press('/')
+  await page.keyboard.type('role=web us')
+  await page.getByText('1 of 4 shown: role=web us').waitFor()
+  expect(await names(page)).toEqual([WEB_2])
+  await page.getByRole('button', { name: 'Clear filters' }).click()
+  const byName = page.getByRole('button', { name: 'Name' })
+  await byName.click()
+  await byName.click()
+  expect(await names(page)).toEqual([WEB_2, WEB_1, DB, API])
+  await page.locator('#members .list').focus()
+  for (const key of ['ArrowDown', 'ArrowDown', 'ArrowDown', 'Enter']) await page.keyboard.press(key)
+  await page.locator('.member[open]', { hasText: DB }).getByText('protocol').waitFor()
+  await page.reload()
+  await page.locator('.member[open]', { hasText: DB }).getByText('protocol').waitFor()
+  expect(await names(page)).toEqual([WEB_2, WEB_1, DB, API])
+
+  // A filter for a tag that no member has any more can still be cleared.
+  agent.join({ name: WEB_2, tags: { role: 'web' } })
+  await page.getByRole('button', { name: 'web 2' }).click()
+  await page.getByText('2 of 4 shown: role=web').waitFor()
+  for (const name of [WEB_1, WEB_2]) agent.update(name, { role: 'db' })
+  await page.getByText('0 of 4 shown: role=web').waitFor()
+  await page.getByRole('button', { name: 'Clear filters' }).click()
+  await member(page, DB).waitFor()
+
+  const colour = () => page.evaluate<string>('getComputedStyle(document.body).color')
+  const light = await colour()
+  await page.getByLabel('Theme').selectOption('Dark')
+  expect(await colour()).not.toBe(light)
+})
+
+it.concurrent('a few presses of Tab lead from one part of the page to the next', async () => {
+  const members = Array.from({ length: 30 }, (_, index) => ({ tags: { role: `r${index % 9}` } }))
+  await using agent = await TestAgent.start({ name: API, members })
+  await using dashboard = await dashboardOf(agent, { page: built(), allow: ACTIONS })
+  await using page = await open(dashboard.url)
+  await member(page, API).waitFor()
+  for (let count = 0; count < 30; count++) agent.userEvent('deploy', String(count), { coalesce: false })
+  await event(page, 'deploy').nth(29).waitFor()
+  await page.locator('#pause').focus()
+  const parts: string[] = []
+  for (let presses = 0; presses < 30; presses++) {
+    await page.keyboard.press('Tab')
+    parts.push(await page.evaluate<string>('document.activeElement.closest("section")?.id ?? ""'))
+  }
+  for (const part of ['members', 'events', 'actions', 'log']) expect(parts).toContain(part)
+  for (const part of parts) expect(parts.filter((other) => other === part).length).toBeLessThan(10)
+})
+
+it.concurrent('shows events and the log, once each, over restarts of the agent', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  const gaps = event(page, 'may be missing')
+  await member(page, DB).waitFor()
+  agent.userEvent('deploy', 'v1', { coalesce: false })
+  agent.log('agent: of old', 'warn')
+  await event(page, 'deploy').waitFor()
+  await line(page, 'of old').waitFor()
+  agent.disconnect('rst')
+  await gaps.waitFor()
+  await agent.restart()
+  await gaps.nth(1).waitFor()
+  agent.log('agent: quiet', 'debug')
+  agent.log('agent: loud', 'err')
+  await line(page, 'loud').waitFor()
+  expect(await line(page, 'of old').count()).toBe(1)
+  expect(await line(page, 'quiet').count()).toBe(0)
+  await page.getByLabel('Lowest level of the log').selectOption('debug')
+  await line(page, 'quiet').waitFor()
+
+  const queries = page.locator('#events').getByRole('button', { name: 'query' })
+  await queries.click()
+  await event(page, 'deploy').waitFor({ state: 'detached' })
+  expect(await gaps.count()).toBe(2)
+  await queries.click()
+  await page.getByRole('button', { name: 'Pause' }).click()
+  agent.userEvent('unseen', '', { coalesce: false })
+  await until('the server knows', () => dashboard.cluster.state.events[0]?.names[0] === 'unseen')
+  await page.getByText('This page is paused. Last updated').waitFor()
+  expect(await event(page, 'unseen').count()).toBe(0)
+  await page.getByRole('button', { name: 'Resume' }).click()
+  await event(page, 'unseen').waitFor()
+})
+
+it.concurrent('takes no action from the page of another site', async () => {
+  await using agent = await TestAgent.start({ name: API })
+  await using dashboard = await dashboardOf(agent, { allow: ['event'] })
+  const site = createServer((_, response) => response.end('<title>another site</title>'))
+  await new Promise<void>((resolve) => site.listen(0, '127.0.0.1', resolve))
+  await using page = await context().newPage()
+  await page.goto(`http://127.0.0.1:${(site.address() as AddressInfo).port}/`)
+  const commands: string[] = []
+  agent.requests$.subscribe(({ command }) => commands.push(command))
+  const send = (type: string, mode: 'cors' | 'no-cors') =>
+    page.evaluate(
+      ([url, headers, mode]) =>
+        fetch(url, {
+          method: 'POST',
+          mode,
+          headers,
+          body: '{"name":"x","payload":"","coalesce":false}',
+        }).then(
+          ({ ok }) => ok,
+          () => false,
+        ),
+      [`${dashboard.url}event`, { 'Content-Type': type }, mode] as const,
+    )
+  for (const type of ['application/json', 'text/plain'])
+    for (const mode of ['cors', 'no-cors'] as const) expect(await send(type, mode)).toBe(false)
+  expect(commands).not.toContain('event')
+  // The page of the dashboard itself can.
+  await page.goto(dashboard.url)
+  expect(await send('application/json', 'cors')).toBe(true)
+  expect(commands).toContain('event')
+  await new Promise((resolve) => site.close(resolve))
+})
+
+it.concurrent('while the agent or the server is down, no figure claims to be current', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  const connected = page.locator('[data-word=Connected]')
+  await member(page, DB).waitFor()
+  agent.fail(WEB_1)
+  await member(page, WEB_1, 'failed').waitFor()
+  await agent.stop()
+  await page.getByText(/has stopped.*Last updated \d\d:\d\d:\d\d/s).waitFor()
+  const figures = await page.locator('.summary small:first-child').allInnerTexts()
+  expect(figures.length).toBeGreaterThan(5)
+  for (const text of figures) expect(text).toMatch(/ at \d\d:\d\d$/)
+  for (const part of ['Members', 'Events', 'Log'])
+    await page
+      .getByRole('heading', { name: part })
+      .getByText(/as of \d\d:\d\d/)
+      .waitFor()
+  expect(await page.title()).toBe(`Disconnected, retrying · ${API}`)
+  await agent.restart()
+  await connected.waitFor()
+
+  // As a proxy answers while the server is down.
+  await page.route('**/state?*', (route) => route.fulfill({ status: 502, json: {} }))
+  await page.getByText('The server of the dashboard refuses this page (502)').waitFor()
+  await page.unroute('**/state?*')
+  await connected.waitFor()
+  await dashboard.close()
+  await page.getByText('The server of the dashboard does not answer').waitFor()
+  const port = Number(new URL(dashboard.url).port)
+  await using again = await dashboardOf(agent, { page: built(), listen: { host: '127.0.0.1', port } })
+  await connected.waitFor()
+  expect(again.url).toBe(dashboard.url)
+  agent.fail(DB)
+  await member(page, DB, 'failed').waitFor()
+})
+
+const AXE = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8')
+const FAULTS = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) => violations
+  .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+  .flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`
+
+it.concurrent('has no serious fault of access, wide and narrow, dark and light', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built(), allow: ACTIONS })
+  await using page = await open(dashboard.url)
+  agent.fail(DB)
+  agent.userEvent('deploy', 'v2', { coalesce: false })
+  await member(page, DB, 'failed').waitFor()
+  await event(page, 'deploy').waitFor()
+  agent.onQuery('version', ({ node }) => (node === WEB_1 ? undefined : '1.4.0'))
+  await (await filledForm(page, 'Query', { Query: 'version' })).click()
+  await page.getByText('2 × 1.4.0').waitFor()
+  await page.evaluate(AXE)
+  for (const [width, colorScheme] of [
+    [1280, 'dark'],
+    [390, 'light'],
+  ] as const) {
+    await page.setViewportSize({ width, height: 844 })
+    await page.emulateMedia({ colorScheme })
+    expect(await page.evaluate(FAULTS)).toEqual([])
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
+  }
+})

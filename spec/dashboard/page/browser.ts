@@ -1,0 +1,3 @@
+import { withBrowser } from '../dashboard'
+
+export const { context, page: built, open } = withBrowser()
