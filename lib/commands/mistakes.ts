@@ -2,6 +2,7 @@
 import type { Observable } from 'rxjs'
 import { isPattern, isPlainObject } from '../support/arguments'
 import { Command } from '../support/command'
+import { methodNamed } from '../support/unsent'
 import { warnOnce } from '../support/warning'
 
 type Method = (...given: unknown[]) => Observable<unknown>
@@ -31,10 +32,11 @@ export function guardCommands<T extends object>(target: T, signatures: Partial<S
 
 function guarded(name: string, parameters: string, method: Method): Method {
   const count = parameters.startsWith('...') ? Infinity : (parameters.match(/\w+/g)?.length ?? 0)
+  const known = methodNamed(name)
   return (...given) => {
-    if (given.length > count || typeof given[given.length - 1] === 'function')
+    if (given.length > count || typeof given.at(-1) === 'function')
       refuseIgnored(name, parameters, count, given)
-    const command = Command.of(name, method(...given))
+    const command = Command.of(known, method(...given))
     return given.length === 2 && isSignal(given) ? command.expectSubscription() : command
   }
 }

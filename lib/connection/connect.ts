@@ -3,6 +3,7 @@ import { markUnsent } from '../errors'
 import { checkOptions, shown } from '../support/arguments'
 import { inSubscriberContext } from '../support/async-context'
 import { Command } from '../support/command'
+import { methodNamed } from '../support/unsent'
 import { returnedObservable } from '../support/returned'
 import { Connection } from './connection'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
@@ -64,12 +65,12 @@ export function connect(first: ConnectionOptions | Use = {}, second?: Use): Obse
   const connection$ = inSubscriberContext(openChannel(resolved)).pipe(
     map((channel) => new Connection(channel)),
   )
-  if (!use) return Command.of('connect', connection$)
+  if (!use) return Command.of(methodNamed('connect'), connection$)
   const values$ = connection$.pipe(
     tap({ error: markUnsent }),
     closingAfter((connection: Connection) => valuesOf(use(connection))),
   )
-  return Command.of('connect', values$)
+  return Command.of(methodNamed('connect'), values$)
 }
 
 function valuesOf(result: unknown): ObservableInput<unknown> {

@@ -1,6 +1,7 @@
 import { defer } from 'rxjs'
 import { shown } from '../support/arguments'
 import { Command } from '../support/command'
+import { methodNamed } from '../support/unsent'
 import { isPayload, type Payload, payloadText } from '../payload'
 import { eventLtime, eventName, eventType, scriptContext } from './environment'
 import { parseMemberLines } from './member-lines'
@@ -31,7 +32,7 @@ export async function readEvent({ env, readStdin, answer }: Script): Promise<Scr
       if (!isPayload(response))
         throw new TypeError(`an answer must be a string or a Uint8Array, not ${shown(response)}`)
       return Command.of(
-        'respond',
+        methodNamed('respond'),
         defer(() => answer(response)),
       ).expectSubscription()
     },

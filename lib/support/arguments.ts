@@ -21,19 +21,19 @@ export function checkOptions<T extends object>(
   known: Readonly<Record<keyof T, unknown>>,
   what: string,
 ): T {
-  if (!canBeOptions(given)) {
+  const isPlain = isPlainObject(given)
+  if (!isPlain && !canBeOptions(given)) {
     const example = `{ ${Object.keys(known).join(', ')} }`
     throw new TypeError(`${what} must be an object, not ${shown(given)}: write ${example}`)
   }
-  const names = isPlainObject(given) ? Object.keys(given) : []
-  const unknown = names.find((name) => !Object.hasOwn(known, name))
-  if (unknown === undefined) return given
-  throw new TypeError(`${what}: there is no ${shown(unknown)}; valid: ${Object.keys(known).join(', ')}`)
+  for (const name of isPlain ? Object.keys(given) : [])
+    if (!Object.hasOwn(known, name))
+      throw new TypeError(`${what}: there is no ${shown(name)}; valid: ${Object.keys(known).join(', ')}`)
+  return given
 }
 
 /** Without this check, an array, a RegExp, a Promise or an Observable would pass as an object without options. */
 function canBeOptions(given: unknown): boolean {
-  if (isPlainObject(given)) return true
   if (Object.prototype.toString.call(given) !== '[object Object]') return false
   return !isSubscribable(given) && !(Symbol.iterator in Object(given)) && !('then' in Object(given))
 }
@@ -54,8 +54,8 @@ export function withDefaults<T extends object, const D extends { readonly [K in 
 ): { readonly [K in keyof T & keyof D]-?: D[K] extends undefined ? T[K] : Exclude<T[K], undefined> } {
   checkOptions(given, defaults, what)
   const options: Record<string, unknown> = { ...defaults }
-  for (const name of Object.keys(defaults)) {
-    const value: unknown = Reflect.get(given, name)
+  for (const name in defaults) {
+    const value = (given as Record<string, unknown>)[name]
     if (value !== undefined) options[name] = value
   }
   return options as ReturnType<typeof withDefaults<T, D>>

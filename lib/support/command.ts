@@ -1,6 +1,13 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- RxJS 7 has no other way than `lift` to follow a `pipe` */
 import { Observable, type Operator, type Subscription } from 'rxjs'
-import { expectSubscription, type MethodCall, onCreated, onSubscribed } from './unsent'
+import {
+  expectSubscription,
+  type Method,
+  type MethodCall,
+  methodNamed,
+  onCreated,
+  onSubscribed,
+} from './unsent'
 
 /**
  * An Observable that behaves exactly like its source, but notices if it is never subscribed, as in
@@ -14,7 +21,7 @@ export class Command<T> extends Observable<T> {
     super()
   }
 
-  static of<T>(method: string, source$: Observable<T>): Command<T> {
+  static of<T>(method: Method, source$: Observable<T>): Command<T> {
     const call = { method, subscribed: false }
     onCreated(call)
     return new Command(source$, call)
@@ -22,7 +29,7 @@ export class Command<T> extends Observable<T> {
 
   /** For an Observable that exists whether or not a program wants it. It only counts as used once it is piped. */
   static constant<T>(name: `${string}$`, source$: Observable<T>): Command<T> {
-    return new Command(source$, { method: name, subscribed: false })
+    return new Command(source$, { method: methodNamed(name), subscribed: false })
   }
 
   /** Warns unless the command is subscribed within a second. */
@@ -40,9 +47,9 @@ export class Command<T> extends Observable<T> {
     return undefined
   }
 
-  override subscribe(...observer: unknown[]): Subscription {
+  override subscribe(next?: unknown, error?: unknown, complete?: unknown): Subscription {
     onSubscribed(this.call)
-    return this.source$.subscribe(...(observer as []))
+    return this.source$.subscribe(next as never, error as never, complete as never)
   }
 
   override lift<R>(operator?: Operator<T, R>): Observable<R> {

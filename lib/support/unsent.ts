@@ -16,16 +16,30 @@ const WITH_EFFECT = new Set([
   'removeKey',
 ])
 
+/** What is known about one method, for all clients and connections together. */
+export interface Method {
+  readonly name: string
+  readonly hasEffect: boolean
+  /** When it was first called; `Infinity` once any call of it has been subscribed. */
+  ignoredSince: number | undefined
+}
+
 /** One call of a method. The commands that `pipe` makes from it share this object. */
 export interface MethodCall {
-  readonly method: string
+  readonly method: Method
   subscribed: boolean
+}
+
+const methods = new Map<string, Method>()
+
+export function methodNamed(name: string): Method {
+  const method = methods.get(name) ?? { name, hasEffect: WITH_EFFECT.has(name), ignoredSince: undefined }
+  methods.set(name, method)
+  return method
 }
 
 /** The calls that should be subscribed at once, each with the timer of its warning. */
 const expected = new Map<MethodCall, NodeJS.Timeout>()
-/** When each method with an effect was first called; `Infinity` once any call of it has been subscribed. */
-const ignoredSince = new Map<string, number>()
 /** The latest call, unless any command has been subscribed since. */
 let latest: MethodCall | undefined
 /** A method with an effect that was subscribed in this turn of the event loop, and so cannot have been sent yet. */
@@ -37,11 +51,11 @@ export function onCreated(call: MethodCall): void {
   if (!watchesExit) process.once('exit', onExit)
   watchesExit = true
   latest = call
-  if (!WITH_EFFECT.has(call.method)) return
+  const { method } = call
+  if (!method.hasEffect || method.ignoredSince === Infinity) return
   // A service never exits, so a bare `client.event('tick')` is noticed when it comes again.
-  const since = ignoredSince.get(call.method)
-  if (since === undefined) ignoredSince.set(call.method, Date.now())
-  else if (since !== Infinity && Date.now() - since > DELAY) expectSubscription(call)
+  method.ignoredSince ??= Date.now()
+  if (Date.now() - method.ignoredSince > DELAY) expectSubscription(call)
 }
 
 export function onSubscribed(call: MethodCall): void {
@@ -51,10 +65,11 @@ export function onSubscribed(call: MethodCall): void {
     clearTimeout(expected.get(call))
     expected.delete(call)
   }
-  if (!WITH_EFFECT.has(call.method)) return
-  ignoredSince.set(call.method, Infinity)
+  const { method } = call
+  if (!method.hasEffect) return
+  method.ignoredSince = Infinity
   if (unwritten === undefined) nextTurn(() => (unwritten = undefined))
-  unwritten = call.method
+  unwritten = method.name
 }
 
 /** Warns unless the call is subscribed within a second. */
@@ -72,7 +87,7 @@ export function expectSubscription(call: MethodCall): void {
 function onExit(status: number): void {
   for (const call of expected.keys()) warnAtExit(neverSubscribed(call))
   if (status !== 0) return
-  if (latest && (!anySubscribed || WITH_EFFECT.has(latest.method))) warnAtExit(neverSubscribed(latest))
+  if (latest && (!anySubscribed || latest.method.hasEffect)) warnAtExit(neverSubscribed(latest))
   if (unwritten !== undefined)
     warnAtExit(
       `${unwritten}() was not sent, because the process has exited first. Write ${awaited(unwritten)}.`,
@@ -82,11 +97,11 @@ function onExit(status: number): void {
 const awaited = (method: string): string =>
   `await firstValueFrom(${method}(…)), with firstValueFrom from rxjs`
 
-function neverSubscribed({ method }: MethodCall): string {
+function neverSubscribed({ method: { name } }: MethodCall): string {
   const problem = 'has done nothing, because nobody has subscribed to it'
-  if (method.endsWith('$')) return `${method} ${problem}: end its pipeline with .subscribe().`
+  if (name.endsWith('$')) return `${name} ${problem}: end its pipeline with .subscribe().`
   return (
-    `${method}() ${problem}. It returns an Observable, not a promise. To wait for it, write ${awaited(method)}. ` +
-    `To let it run in the background, write ${method}(…).subscribe().`
+    `${name}() ${problem}. It returns an Observable, not a promise. To wait for it, write ${awaited(name)}. ` +
+    `To let it run in the background, write ${name}(…).subscribe().`
   )
 }

@@ -80,7 +80,7 @@ export class Lifecycle {
     return defer(() => {
       let unfinished: readonly string[] | undefined
       const giveUp = (): void => {
-        unfinished = [...new Set(users.names)]
+        unfinished = users.names
         this.close('drain()')
       }
       // The limit holds even if the subscriber leaves, because the drain goes on.

@@ -15,7 +15,9 @@ export class ConnectionUsers {
   readonly released$ = new Subject<void>()
   /** Emits when there have been no users for a minute. */
   readonly unused$ = new Subject<void>()
-  private readonly users = new Set<{ readonly name: string }>()
+  /** How many users there are of each name, and of all names together. A Set of users would slow each command. */
+  private readonly counts = new Map<string, { users: number }>()
+  private total = 0
   /** Keeps the process alive. The sockets and other timers of a client do not. */
   private keepAlive: Timer | undefined
   private unusedTimer: Timer | undefined
@@ -24,11 +26,11 @@ export class ConnectionUsers {
   constructor(private readonly clock: Clock) {}
 
   get isEmpty(): boolean {
-    return this.users.size === 0
+    return this.total === 0
   }
 
   get names(): readonly string[] {
-    return Array.from(this.users, ({ name }) => name)
+    return [...this.counts.keys()]
   }
 
   /**
@@ -36,14 +38,20 @@ export class ConnectionUsers {
    * @param name Names the user of the connection in error messages.
    */
   hold(name: string): () => void {
-    const user = { name }
+    let count = this.counts.get(name)
+    if (!count) this.counts.set(name, (count = { users: 0 }))
+    let released = false
     if (this.isEmpty) {
       this.unusedTimer?.cancel()
       this.holdProcess()
     }
-    this.users.add(user)
+    count.users++
+    this.total++
     return () => {
-      if (!this.users.delete(user)) return
+      if (released) return
+      released = true
+      this.total--
+      if (--count.users === 0) this.counts.delete(name)
       if (this.isEmpty) {
         this.keepAlive?.cancel()
         this.startUnusedTimer()

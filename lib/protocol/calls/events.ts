@@ -20,6 +20,7 @@ import {
 import type { Member } from '../../members/member'
 import { isText, type Payload, payloadBytes, payloadText } from '../../payload'
 import { Command } from '../../support/command'
+import { methodNamed } from '../../support/unsent'
 import type { Call, Read, Responder } from '../call'
 import { callOf } from '../commands'
 import { SKIP } from '../frame'
@@ -74,7 +75,7 @@ class Query implements QueryEvent {
   ) {
     this.text = payloadText(payload)
     const send = (answer?: Payload): Observable<void> =>
-      Command.of('respond', responder.respond(this, answer)).expectSubscription()
+      Command.of(methodNamed('respond'), responder.respond(this, answer)).expectSubscription()
     // `postMessage` ignores properties with a symbol as key. `hold` makes `drain()` wait for an answer.
     this[ANSWER] = Object.assign(send, { hold: () => responder.hold(this) })
   }

@@ -95,28 +95,30 @@ export interface MemberFilter {
   name?: string | undefined
 }
 
-const FILTER_DEFAULTS = { tags: {}, status: '', name: '' }
+const FILTER_DEFAULTS = { tags: undefined, status: '', name: '' }
 
 /** @param wrap Converts each pattern. `queryProgress` passes another function for its `filterTags`. */
 export function membersFilteredCall(filter: MemberFilter, wrap = wholePattern): Call<Member[]> {
   const { tags, status, name } = withDefaults(filter, FILTER_DEFAULTS, 'the filter of membersFiltered')
-  const tagPatterns = Object.entries(checkDictionary(tags, 'the tags of a filter'))
+  const tagPatterns = tags === undefined ? [] : Object.entries(checkDictionary(tags, 'the tags of a filter'))
   // Empty fields are left out, because the agent reads a shorter request faster.
   const body: { Tags?: Record<string, string>; Status?: string; Name?: string } = {}
   if (tagPatterns.length > 0)
     body.Tags = Object.fromEntries(tagPatterns.map(([tag, pattern]) => [tag, wrap(pattern)]))
   if (checkString(status, 'the status of a filter')) body.Status = wrap(checkStatusPattern(status))
   if (checkString(name, 'the name of a filter')) body.Name = wrap(name)
-  if (wrap === wholePattern && [name, ...tagPatterns.map(([, pattern]) => pattern)].some(looksLikeGlob))
+  const patternMayBeInvalid =
+    mayBeInvalid(status) || mayBeInvalid(name) || tagPatterns.some(([, pattern]) => mayBeInvalid(pattern))
+  // Only such a pattern can have a `*`, so ordinary calls skip this check.
+  if (patternMayBeInvalid && wrap === wholePattern) warnOfGlob([name, ...Object.values(tags ?? {})])
+  return callOf('members-filtered', { body, read: readMembers, patternMayBeInvalid })
+}
+
+function warnOfGlob(patterns: readonly string[]): void {
+  if (patterns.some(looksLikeGlob))
     warnOnce(
       'membersFiltered takes regular expressions, in which * repeats one character: write web.*, not web*.',
     )
-  return callOf('members-filtered', {
-    body,
-    read: readMembers,
-    patternMayBeInvalid:
-      mayBeInvalid(status) || mayBeInvalid(name) || tagPatterns.some(([, pattern]) => mayBeInvalid(pattern)),
-  })
 }
 
 /** With a status that Serf does not have, a check for failed members would never raise its alert. */
