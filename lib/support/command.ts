@@ -49,6 +49,7 @@ export class Command<T> extends Observable<T> {
 
   override subscribe(next?: unknown, error?: unknown, complete?: unknown): Subscription {
     onSubscribed(this.call)
+    // eslint-disable-next-line rxjs-x/prefer-observer -- it passes on whichever form the caller has used
     return this.source$.subscribe(next as never, error as never, complete as never)
   }
 
