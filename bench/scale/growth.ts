@@ -86,14 +86,18 @@ const timingOut =
     silent.close()
   }
 
-/** Takes the best of three rounds, in which the two take turns. */
+/**
+ * The two take turns for at least three rounds and three seconds. Short work needs many rounds, because its time depends
+ * on whether the garbage collector happens to run.
+ */
 async function compare(what: string, limit: number, work: Work, baseline: Work): Promise<void> {
-  const [works, baselines]: [number[], number[]] = [[], []]
-  for (let round = 0; round < 3; round++) {
-    works.push(await processorTime(work))
-    baselines.push(await processorTime(baseline))
+  const end = performance.now() + 3_000
+  let [workTime, baselineTime] = [0, 0]
+  for (let round = 0; round < 3 || performance.now() < end; round++) {
+    workTime += await processorTime(work)
+    baselineTime += await processorTime(baseline)
   }
-  const ratio = Math.min(...works) / Math.min(...baselines)
+  const ratio = workTime / baselineTime
   report(what, `${ratio.toFixed(1)} times`)
   expectThat(`${what}: at most ${limit} times`, ratio <= limit)
 }

@@ -11,12 +11,12 @@ import { membershipUnderChurn } from './membership'
 import { manyAnswers } from './query'
 
 async function main(): Promise<void> {
+  await costGrowsWithWork() // First, because the others leave a large heap, which slows the garbage collector.
   await manyConnections()
   await manyMembers()
   await membershipUnderChurn()
   await manyAnswers()
   await manyEvents()
-  await costGrowsWithWork()
 }
 
 void main()

@@ -22,8 +22,8 @@ export class SharedMemberships {
     let membership$ = this.memberships.get(key)
     if (!membership$) {
       membership$ = membershipOf(this.parts, resolved).pipe(
-        share({ connector: () => new Broadcast<Members>({ replay: true }) }),
         nameInErrors('membership'),
+        share({ connector: () => new Broadcast<Members>({ replay: true }) }),
         inSubscriberContext,
       )
       this.memberships.set(key, membership$)
