@@ -1,4 +1,4 @@
-import { defer, finalize, Observable, type Observer, takeUntil, type TeardownLogic, throwError } from 'rxjs'
+import { defer, finalize, Observable, type Observer, type TeardownLogic, throwError } from 'rxjs'
 import { errorForCommand, nameInErrors } from '../../connection/connection-errors'
 import { traced } from '../../connection/tracing'
 import type { Call, Run, Steps } from '../../protocol/call'
@@ -55,7 +55,10 @@ export class Dispatcher {
     const records$ = call.ownConnection
       ? new Observable<T>((subscriber) => this.startOperation(call, subscriber))
       : this.streams.of(call)
-    return records$.pipe(takeUntil(this.lifecycle.draining$)).subscribe(observer)
+    // `takeUntil` would do the same, but every event would have to pass through it.
+    const untilDraining = this.lifecycle.draining$.subscribe(() => observer.complete())
+    untilDraining.add(records$.subscribe(observer))
+    return untilDraining
   }
 
   private startOperation<T>(call: Call<T>, observer: Observer<T>, since?: number): Operation<T> {

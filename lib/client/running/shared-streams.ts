@@ -1,4 +1,4 @@
-import { BehaviorSubject, defer, distinctUntilChanged, map, Observable, of, share, tap } from 'rxjs'
+import { BehaviorSubject, defer, distinctUntilChanged, finalize, map, Observable, of, share, tap } from 'rxjs'
 import type { QueryEvent, SerfEvent } from '../../events/event'
 import type { Call } from '../../protocol/call'
 import { Broadcast } from '../../support/broadcast'
@@ -37,17 +37,30 @@ export class SharedStreams {
     return defer(() => (this.streams.get(key) as Observable<T> | undefined) ?? this.open(key, call))
   }
 
+  /** Every operator on the way of an event costs about 2 % of the speed, so there are as few as possible. */
   private open<T>(key: string, call: Call<T>): Observable<T> {
     const { answers, parts, streams, subscriberCount } = this
-    const forget = (): void => void streams.delete(key)
+    const forget = (): void => {
+      if (streams.get(key) === stream$) streams.delete(key)
+    }
     let operation: Operation<T> | undefined
-    const stream$ = new Observable<T>((subscriber) => {
-      operation = new Operation(call, parts, subscriber)
+    const shared$ = new Observable<T>((subscriber) => {
+      operation = new Operation(call, parts, {
+        next: (event) => subscriber.next(event),
+        // The stream is forgotten first, because a subscriber that gets its end may subscribe again at once.
+        error: (error: unknown) => {
+          forget()
+          subscriber.error(error)
+        },
+        complete: () => {
+          forget()
+          subscriber.complete()
+        },
+      })
       operation.start()
       return operation
     }).pipe(
-      // Before the subscribers get the end, because one of them may subscribe again at once.
-      tap({ error: forget, complete: forget, unsubscribe: forget }),
+      finalize(forget),
       share({
         connector: () => new Broadcast<T>(),
         resetOnRefCountZero: () => {
@@ -56,15 +69,16 @@ export class SharedStreams {
           return operation?.inFlight ? after$(LINGER, parts.clock) : of('now')
         },
       }),
-      tap({
-        subscribe: () => {
-          operation?.holdConnection()
-          subscriberCount.next(subscriberCount.value + 1)
-        },
-        next: (event) => isQuery(event) && answers.onDelivery(event, key),
-        finalize: () => subscriberCount.next(subscriberCount.value - 1),
-      }),
     )
+    const mayHaveQueries = /query|\*/.test(key)
+    const events$ = mayHaveQueries
+      ? shared$.pipe(tap((event) => isQuery(event) && answers.onDelivery(event, key)))
+      : shared$
+    const stream$: Observable<T> = defer(() => {
+      operation?.holdConnection()
+      subscriberCount.next(subscriberCount.value + 1)
+      return events$
+    }).pipe(finalize(() => subscriberCount.next(subscriberCount.value - 1)))
     streams.set(key, stream$)
     return stream$
   }
