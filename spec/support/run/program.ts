@@ -51,11 +51,7 @@ export class Program {
       if (this.child.exitCode !== null) throw new Error(`it ended before: ${this.#said()}`)
       return false
     }
-    await until(`${this.name} prints ${JSON.stringify(text)}`, condition, deadline).catch(
-      (error: unknown) => {
-        throw new Error(`${String(error)}; it said: ${this.#said()}`)
-      },
-    )
+    await this.#until(`prints ${JSON.stringify(text)}`, condition, deadline)
   }
 
   /**
@@ -71,7 +67,7 @@ export class Program {
   /** Waits for its end and gives the status, or the signal that ended it. */
   async ended(): Promise<number | string | null> {
     const { child } = this
-    await until(`${this.name} ends`, () => child.exitCode !== null || child.signalCode !== null)
+    await this.#until('ends', () => child.exitCode !== null || child.signalCode !== null)
     await this.#closed
     return child.exitCode ?? child.signalCode
   }
@@ -83,6 +79,12 @@ export class Program {
   async [Symbol.asyncDispose](): Promise<void> {
     this.child.kill('SIGKILL')
     await this.#closed
+  }
+
+  async #until(what: string, condition: () => boolean, deadline?: number): Promise<void> {
+    await until(`${this.name} ${what}`, condition, deadline).catch((error: unknown) => {
+      throw new Error(`${String(error)}; it said: ${this.#said()}`)
+    })
   }
 
   #said(): string {
