@@ -1,4 +1,4 @@
-import { clusterOf } from './cluster'
+import { clusterOf, startCluster } from './cluster'
 import { SerfAgent } from './serf-agent'
 import { startTestAgent } from './test-agent'
 
@@ -39,16 +39,20 @@ export interface AgentKind {
   ) => Promise<{ [Index in keyof Options]: Agent }>
 }
 
-function agentKind(kind: string, start: AgentKind['start']): AgentKind {
+function agentKind(
+  kind: string,
+  start: AgentKind['start'],
+  startAll = (...options: AgentOptions[]): Promise<Agent[]> => clusterOf(options.map(start)),
+): AgentKind {
   return {
     kind,
     start,
     startCluster: async <const Options extends readonly AgentOptions[]>(...options: Options) =>
-      (await clusterOf(options.map(start))) as { [Index in keyof Options]: Agent },
+      (await startAll(...options)) as { [Index in keyof Options]: Agent },
   }
 }
 
-export const serfAgent = agentKind('serf agent', (options) => SerfAgent.start(options))
+export const serfAgent = agentKind('serf agent', (options) => SerfAgent.start(options), startCluster)
 export const testAgent = agentKind('TestAgent', startTestAgent)
 
 /**

@@ -6,7 +6,10 @@ import { SerfAgent, type SerfAgentOptions } from './serf-agent'
 
 /** Starts one real agent for each set of options, and resolves once each lists all as alive. */
 export function startCluster(...options: SerfAgentOptions[]): Promise<SerfAgent[]> {
-  return clusterOf(options.map((each) => SerfAgent.start(each)))
+  // An agent passes each message on to members that it picks at random: twice with the profile `local`, and four times
+  // with `lan` (memberlist/config.go, `RetransmitMult`). Twice can miss one of two others, about once in 500 queries.
+  const profile = options.length > 2 ? 'lan' : 'local'
+  return clusterOf(options.map((each) => SerfAgent.start({ profile, ...each })))
 }
 
 /** Joins the agents, and resolves once each lists all as alive. */

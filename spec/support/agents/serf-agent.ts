@@ -14,6 +14,8 @@ export interface SerfAgentOptions {
   authKey?: string
   /** The gossip key in base64. */
   encryptKey?: string | undefined
+  /** Default: `local`, with which specs wait less. */
+  profile?: 'local' | 'lan'
   /** More settings for the agent's configuration file, by Serf's names, such as `event_handlers`. */
   config?: Record<string, unknown>
   /** More variables for the environment of the agent, which its handlers inherit. */
@@ -97,7 +99,7 @@ export class SerfAgent {
         'agent',
         `-bind=${gossip}`,
         `-rpc-addr=127.0.0.1:${port}`,
-        '-profile=local',
+        `-profile=${options.profile ?? 'local'}`,
         `-config-file=${file}`,
       ],
       { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } },
