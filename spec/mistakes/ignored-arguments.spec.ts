@@ -130,3 +130,15 @@ describe('respond', () => {
     expect(warnings.messages).toEqual([expect.stringContaining('JSON.stringify(list)')])
   })
 })
+
+it('a tag that should be removed with null or undefined leads to the right form', () => {
+  const { client } = virtualClient()
+  using warnings = recordWarnings()
+  expectTypeError(() => call(client.tags, { role: 'web', canary: null }), "tags({}, ['name'])")
+  call(client.tags, {})
+  call(client.tags, { role: 'web', zone: undefined })
+  call(client.tags, { zone: undefined }, ['canary'])
+  expect(warnings.messages).toEqual([])
+  call(client.tags, { canary: undefined })
+  expect(warnings.messages).toEqual([expect.stringContaining("tags({}, ['name'])")])
+})

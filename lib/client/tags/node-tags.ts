@@ -27,8 +27,8 @@ export class NodeTags {
 
   /** See `Client.tags`. */
   change(tags: Tags, remove: readonly string[]): Observable<void> {
+    const call = tagsCall(tags, remove)
     const set = checkDictionary(tags, 'the tags to set')
-    const call = tagsCall(set, remove)
     const removed = remove.filter((tag) => !Object.hasOwn(set, tag))
     return this.dispatcher.runSteps('tags', (run) =>
       this.turns.take(run(call)).pipe(tap(() => this.changes.next({ set, removed }))),
