@@ -49,11 +49,14 @@ jobs:
     permissions:
       id-token: write
     steps:
+      - name: Ask npm for its registry
+        id: registry
+        run: echo "url=$(npm config get registry)" >> "$GITHUB_OUTPUT"
       # Trusted publishing needs npm 11.5.1 or later, which comes with Node 24.
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
+          registry-url: ${{ steps.registry.outputs.url }}
       - uses: actions/download-artifact@v8
         with:
           name: package
