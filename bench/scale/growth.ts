@@ -87,8 +87,8 @@ const timingOut =
   }
 
 /**
- * The two take turns for at least three rounds and three seconds. Short work needs many rounds, because its time depends
- * on whether the garbage collector happens to run.
+ * The two take turns for at least three rounds and three seconds. Short work needs many rounds, because its time
+ * depends on whether the garbage collector happens to run.
  */
 async function compare(what: string, limit: number, work: Work, baseline: Work): Promise<void> {
   const end = performance.now() + 3_000
