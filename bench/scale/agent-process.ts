@@ -1,11 +1,12 @@
 /**
  * A TestAgent in a process of its own, which sends its port to the parent process. Arguments: how many other members it
- * has, and how many of them change each second.
+ * has, how many of them change each second, and the filter of a script that it reports.
  */
 import { setTimeout as wait } from 'node:timers/promises'
 import { TestAgent } from 'serfx/testing'
 
 const [count = 1, changesPerSecond = 0] = process.argv.slice(2).map(Number)
+const script = process.argv[4]
 const tags = { role: 'web', zone: 'zone-1', version: '0' }
 
 void TestAgent.start({
@@ -14,6 +15,7 @@ void TestAgent.start({
 }).then((agent) => {
   // The answers to the query `trickle` are spread over as many ms as its payload says.
   agent.onQuery('trickle', ({ text }) => wait(Math.random() * Number(text), 'done'))
+  if (script) agent.faults.every('stats').reply({ error: '', body: { event_handlers: { [script]: 'true' } } })
   const start = performance.now()
   let changes = 0
   setInterval(() => {

@@ -27,6 +27,7 @@ import { NodeTags, type Tags } from './tags/node-tags'
 import { selfOf } from './members/self'
 import { SharedConnection } from './reconnecting/shared-connection'
 import { SharedMemberships } from './members/shared-memberships'
+import { OwnStreams } from './running/own-streams'
 import { Turns } from './running/turns'
 import { SharedStreams } from './running/shared-streams'
 import { type ClientStatus, StatusMachine } from './status'
@@ -124,9 +125,11 @@ export class Client extends Commands {
     this.connection = connection
     this.dispatcher = dispatcher
     const { status$ } = status
-    this.tagParts = { dispatcher, nodeTags: new NodeTags(dispatcher), allWanted: new Set(), status$, clock }
+    const ownStreams = new OwnStreams(dispatcher.run, status$)
+    const nodeTags = new NodeTags(dispatcher)
+    this.tagParts = { dispatcher, ownStreams, nodeTags, allWanted: new Set(), status$, clock }
     const known = new KnownMembers(status$, clock)
-    const membershipParts = { run: dispatcher.run, known, status$, clock }
+    const membershipParts = { run: dispatcher.run, ownStreams, known, status$, clock }
     this.memberships = new SharedMemberships(membershipParts)
     this.lookup = lookupOf(
       currentMembers(this.memberships.of({}), membershipParts, options.connections[0].timeout),
@@ -149,7 +152,7 @@ export class Client extends Commands {
    * Emits a map of all members by name, as the agent lists them, and a new map after each change, at most every 50 ms.
    * A map never changes once it is emitted, and an unchanged member is the same object in the next one.
    *
-   * Nothing is sent until you subscribe. All subscribers with the same options share one stream and one list, and a
+   * Nothing is sent until you subscribe. All subscribers with the same options share one list, and a
    * late one gets the current map at once. It completes when the client is closed, and fails for the same reasons as
    * `stream` and `members`. While the agent is down, the last map stays, and new subscribers still get it at once. If
    * the client has never had a map, it waits for the agent.

@@ -229,8 +229,8 @@ export abstract class Commands {
    * member's status in an event may be out of date; `members` has the current one.
    *
    * Every version of Serf can crash if a stream ends while one of the agent's scripts is handling an event of that
-   * stream. Closing the connection ends its streams too. So keep a stream for as long as your program runs, and select
-   * only the events that you need.
+   * stream. Closing the connection ends its streams too. So give each event to a script or to a stream,
+   * [not to both](../../docs/streams.md#scripts-and-streams).
    * @param filter A type, a name (`user:deploy`, `query:upcase`), or several of these, as arguments or in an array.
    *   Default: `*`, all events.
    * @throws TypeError for an empty array, and for a name with a comma or a `*`. Serf has no wildcards in names.

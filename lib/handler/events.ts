@@ -55,7 +55,7 @@ export function events(sources: EventSources = {}): Observable<ScriptEvent> {
  * RxJS's `config.onUnhandledError`, that function gets the error instead, and the process goes on.
  *
  * Every version of Serf can crash if a client ends its `stream()`, or disconnects, while a script runs for an event of
- * that stream. So keep scripts short, and start long work as a job.
+ * that stream. So give each event to a script or to a stream, not to both.
  * Source: serf cmd/serf/command/agent/invoke.go `invokeEventScript`.
  * @example
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()

@@ -88,7 +88,9 @@ describe('HTTP with lookup', () => {
     expect(new Set(await Promise.all(answers)).size).toBe(3)
     for (let count = 0; count < 300; count++) await find('api.role.serf')
     connections.destroy()
-    expect(commands.filter((command) => command === 'stream')).toHaveLength(1)
+    expect(commands.filter((command) => command === 'stats')).toHaveLength(1)
+    // One for the member events, and one that keeps the client connected.
+    expect(commands.filter((command) => command === 'stream')).toHaveLength(2)
     // Also the whole list every 5 s.
     expect(commands.filter((command) => command === 'members').length).toBeLessThan(10)
   })

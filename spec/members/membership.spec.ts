@@ -87,17 +87,20 @@ function following(names: string, options: MembershipOptions = {}) {
 describe('membership', () => {
   it('reads the list again after an event that arrives while it reads', async () => {
     const { agent, clock, event, maps, readings } = following('a')
+    await clock.pass(1_000)
+    const before = readings()
     agent.silent.add('members')
-    await clock.pass(1_000)
-    event()
-    await clock.pass(1_000)
-    expect([readings(), maps.values.length]).toEqual([1, 0])
+    for (let count = 0; count < 2; count++) {
+      event()
+      await clock.pass(1_000)
+    }
+    expect(readings()).toBe(before + 1)
     agent.silent.clear()
-    const [first] = agent.asked('members')
-    first?.connection.reply(first.seq, { Members: [] })
+    const waiting = agent.asked('members').at(-1)
+    waiting?.connection.reply(waiting.seq, { Members: [] })
     await clock.pass(1_000)
-    expect(readings()).toBe(2)
-    expect(maps.values.map(({ size }) => size)).toEqual([0, 1])
+    expect(readings()).toBe(before + 2)
+    expect(maps.values.map(({ size }) => size)).toEqual([1, 0, 1])
   })
 
   it('emits at most one map per 50 ms', async () => {
@@ -120,20 +123,21 @@ describe('membership', () => {
     'of the members %s with %j reads the list after %d ms without an event',
     async (names, options, time) => {
       const { clock, readings } = following(names, options)
+      await clock.pass(50) // It has read the list before and after it opened the stream.
       await clock.pass(50 + time - 1)
-      expect(readings()).toBe(1)
-      await clock.pass(1)
       expect(readings()).toBe(2)
+      await clock.pass(1)
+      expect(readings()).toBe(3)
     },
   )
 
   it('with resync: 0 reads the list only after events', async () => {
     const { clock, event, readings } = following('ab', { resync: 0 })
     await clock.pass(1_000_000)
-    expect(readings()).toBe(1)
+    expect(readings()).toBe(2) // before and after it opened the stream
     event()
     await clock.pass(0)
-    expect(readings()).toBe(2)
+    expect(readings()).toBe(3)
   })
 
   it('keeps the place of each member, and the object of each that has not changed', async () => {
@@ -303,7 +307,7 @@ describe('membership', () => {
     const late = observe(client.membership())
     expect(late.values).toEqual(maps.values)
     expect(late.values[0]).toBe(same.values[0])
-    expect(readings()).toBe(1)
+    expect(readings()).toBe(2) // before and after it opened the stream
     for (const one of [maps, same, late]) one.unsubscribe()
     expect(clock.due({ held: true })).toEqual([])
   })

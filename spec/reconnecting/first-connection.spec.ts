@@ -106,7 +106,7 @@ describe('the first connection of a client', () => {
     expect(client.lastError).toBeUndefined()
     expect(endless.every(({ ended }) => !ended)).toBe(true)
     expect(endless[2]?.values).toHaveLength(1)
-    expect(['stream', 'monitor'].map((name) => agent.asked(name).length)).toEqual([2, 1])
+    expect(['stream', 'monitor'].map((name) => agent.asked(name).length)).toEqual([3, 1])
     expect(gaps.values).toEqual([])
   })
 

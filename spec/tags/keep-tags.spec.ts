@@ -73,6 +73,26 @@ describe('keepTags, on a real agent', () => {
     expect(await tagsOf(observer)).toEqual({ zone: 'a', role: 'web', version: '2' })
   })
 
+  it('leaves the tags that another program keeps with several calls', async () => {
+    const stop$ = new Subject<void>()
+    const old = await keep(open(), { role: 'web', http: '80', old: 'yes' }, stop$)
+    const next = open()
+    await keep(next, { role: 'web' })
+    await keep(next, { http: '80' })
+    stop$.next()
+    await old.ends()
+    expect(await tagsOf(observer)).toEqual({ zone: 'a', role: 'web', http: '80' })
+  })
+
+  it('leaves a tag that its client sets with tags() after until has emitted', async () => {
+    const [client, stop$] = [open(), new Subject<void>()]
+    const kept = await keep(client, { role: 'web', state: 'ready' }, stop$)
+    stop$.next()
+    await valueOf(client.tags({ state: 'draining' }))
+    await kept.ends()
+    expect(await tagsOf(observer)).toEqual({ zone: 'a', state: 'draining' })
+  })
+
   it('sets what it was given before drain() ends', async () => {
     const client = open()
     const kept = observe(client.keepTags({ role: 'web' }))

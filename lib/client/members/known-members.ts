@@ -1,4 +1,4 @@
-import { type Observable, pairwise, Subject } from 'rxjs'
+import { type Observable, pairwise } from 'rxjs'
 import { type Member, sameMember } from '../../members/member'
 import type { Clock } from '../../support/clock'
 import type { ClientStatus } from '../status'
@@ -16,8 +16,6 @@ export const REJOIN_GRACE = 10_000
  * members are *unconfirmed* until the agent lists them again, and are kept for a grace period.
  */
 export class KnownMembers {
-  /** Emits when the client has a connection again after it had none. */
-  readonly reconnected$ = new Subject<void>()
   /** Including the unconfirmed ones. `undefined` before the first list. */
   private members: Members | undefined
   private unconfirmed = new Set<string>()
@@ -85,6 +83,5 @@ export class KnownMembers {
     const alive = [...members.values()].filter(({ status }) => status === 'alive')
     this.unconfirmed = new Set(alive.map(({ name }) => name))
     this.reconnectedAt = this.clock.now()
-    if (isReconnect) this.reconnected$.next()
   }
 }

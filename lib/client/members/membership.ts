@@ -22,11 +22,11 @@ import { ConnectionError, TimeoutError } from '../../errors'
 import { MEMBER_EVENT_TYPES } from '../../events/event'
 import { sameObjects } from '../../members/filter-members'
 import type { Run } from '../../protocol/call'
-import { streamCall } from '../../protocol/calls/events'
 import { membersCall } from '../../protocol/calls/members'
 import { checkMilliseconds, withDefaults } from '../../support/arguments'
 import { after$, type Clock } from '../../support/clock'
 import { timeout$ } from '../../support/timeout'
+import type { OwnStreams } from '../running/own-streams'
 import type { ClientStatus } from '../status'
 import { type KnownMembers, type Members, REJOIN_GRACE } from './known-members'
 
@@ -34,7 +34,8 @@ import { type KnownMembers, type Members, REJOIN_GRACE } from './known-members'
 export interface MembershipOptions {
   /**
    * Milliseconds after which the list is read again if no event has arrived. Default: 60,000. In a cluster of several
-   * members, it is read at least every 5,000 ms. With 0, it is only read after events and reconnects.
+   * members, it is read at least every 5,000 ms. With 0, it is only read after events and reconnects. If the agent has
+   * a script for member events, the client gets no events, and reads the list every 1 to 5 s instead.
    */
   resync?: number | undefined
   /**
@@ -59,6 +60,7 @@ export function resolveMembershipOptions(given: MembershipOptions): ResolvedOpti
 /** The parts of a client that `membership()` needs. */
 export interface MembershipParts {
   readonly run: Run
+  readonly ownStreams: OwnStreams
   readonly known: KnownMembers
   readonly status$: Observable<ClientStatus>
   readonly clock: Clock
@@ -68,6 +70,9 @@ export interface MembershipParts {
 const PAUSE = 50
 /** The upper limit of `resync` if there are several members, in ms. */
 const CLUSTER_RESYNC = 5_000
+/** How often the list is read in place of member events, in ms. A long list is read less often. */
+const POLL_INTERVAL = 1_000
+const POLL_INTERVAL_PER_MEMBER = 0.5
 /** How long a first subscriber waits for an agent that is frozen or out of reach, in ms. */
 const WAIT_FOR_AGENT = 1_000
 
@@ -77,11 +82,17 @@ const WAIT_FOR_AGENT = 1_000
  * changes cause no event. Both were seen with Serf 0.9.4 and 0.10.2.
  */
 export function membershipOf(
-  { run, known, status$, clock }: MembershipParts,
+  { run, ownStreams, known, status$, clock }: MembershipParts,
   { resync, rejoinGrace }: ResolvedOptions,
 ): Observable<Members> {
   const list$ = run(membersCall()).pipe(retry({ delay: afterTimeoutOrLoss }))
-  const events$ = run(streamCall(MEMBER_EVENT_TYPES))
+  const size = (): number => known.current(rejoinGrace)?.size ?? 0
+  const poll$ = defer(() => {
+    const interval = Math.max(POLL_INTERVAL, size() * POLL_INTERVAL_PER_MEMBER)
+    return after$(Math.min(interval, CLUSTER_RESYNC), clock)
+  }).pipe(take(1), repeat())
+  // The list is also read once the stream is open, because it may have changed before.
+  const mayHaveChanged$ = ownStreams.of(MEMBER_EVENT_TYPES, (events$) => merge(events$ ?? poll$, of('now')))
   /** Emits when the last known members are better than waiting. */
   const noAnswer$ = merge(
     status$.pipe(filter((status) => status === 'reconnecting')),
@@ -89,7 +100,7 @@ export function membershipOf(
   )
   const resync$ = defer(() => {
     // An agent without a cluster reports every change with an event, so `CLUSTER_RESYNC` does not apply.
-    const limit = (known.current(rejoinGrace)?.size ?? 0) > 1 ? CLUSTER_RESYNC : Infinity
+    const limit = size() > 1 ? CLUSTER_RESYNC : Infinity
     return resync === 0 ? NEVER : after$(Math.min(resync, limit), clock)
   })
   const graceEnd$ = defer(() => after$(Math.max(0, known.graceLeft(rejoinGrace)), clock))
@@ -110,16 +121,12 @@ export function membershipOf(
       }),
       repeat({ delay: () => after$(PAUSE, clock) }),
     )
-    const reconnected$ = known.reconnected$.pipe(
-      tap(() => outdated.next(true)),
-      ignoreElements(),
-    )
-    const ended$ = events$.pipe(
+    const ended$ = mayHaveChanged$.pipe(
       tap(() => outdated.next(true)),
       ignoreElements(),
       endWith(undefined),
     )
-    return merge(reconnected$, updated$, noAnswer$).pipe(
+    return merge(updated$, noAnswer$).pipe(
       map(() => known.current(rejoinGrace)),
       filter((members) => members !== undefined),
       distinctUntilChanged(sameObjects),
@@ -129,7 +136,7 @@ export function membershipOf(
   })
 }
 
-/** Reads the list again after each timeout or loss. When the client gives up, `events$` errors, which ends this. */
+/** Reads the list again after each timeout or loss. When the client gives up, its streams fail and end this. */
 function afterTimeoutOrLoss(error: unknown): Observable<unknown> {
   const isTemporary = error instanceof TimeoutError || error instanceof ConnectionError
   return isTemporary ? of('again') : throwError(() => error)

@@ -4,6 +4,7 @@ import {
   combineLatest,
   concat,
   concatMap,
+  concatWith,
   defer,
   distinctUntilChanged,
   EMPTY,
@@ -14,6 +15,7 @@ import {
   isObservable,
   map,
   merge,
+  NEVER,
   type Observable,
   of,
   repeat,
@@ -31,6 +33,7 @@ import { inSubscriberContext } from '../../support/async-context'
 import { after$, type Clock } from '../../support/clock'
 import { warn } from '../../support/warning'
 import type { Dispatcher } from '../running/dispatcher'
+import type { OwnStreams } from '../running/own-streams'
 import type { ClientStatus } from '../status'
 import type { NodeTags, Tags } from './node-tags'
 import { answerOthers, keptByOthers } from './other-programs'
@@ -48,6 +51,7 @@ export interface KeepTagsOptions {
 /** The parts of a client that `keepTags` needs. */
 export interface KeepTagsParts {
   readonly dispatcher: Dispatcher
+  readonly ownStreams: OwnStreams
   readonly nodeTags: NodeTags
   readonly allWanted: Set<WantedTags>
   readonly status$: Observable<ClientStatus>
@@ -103,19 +107,23 @@ class TagKeeper {
     const checks$ = combineLatest([status$, hasTags$]).pipe(
       switchMap(([status]) => (status === 'ready' ? this.checks() : EMPTY)),
     )
-    const adopted$ = nodeTags.changes$.pipe(
-      tap(({ set, removed }) => this.wanted.adopt(set, removed)),
-      ignoreElements(),
-    )
+    const adopting = nodeTags.changes$.subscribe(({ set, removed }) => this.wanted.adopt(set, removed))
     return concat(
-      merge(checks$, adopted$).pipe(takeUntil(this.end(until$))),
+      checks$.pipe(concatWith(NEVER), takeUntil(this.end(until$))),
       defer(() => this.lastChange()),
-    ).pipe(finalize(() => this.wanted.end()))
+    ).pipe(
+      finalize(() => {
+        adopting.unsubscribe()
+        this.wanted.end()
+      }),
+    )
   }
 
   /** Emits when `until$` does, or when the client begins to end. */
   private end(until$: Observable<unknown> | undefined): Observable<unknown> {
-    const clientEnds$ = answerOthers(this.parts.dispatcher.run, (tag) => this.wanted.has(tag))
+    const { allWanted, ownStreams } = this.parts
+    // The agent takes only one answer, so it must cover every `keepTags` of this client.
+    const clientEnds$ = answerOthers(ownStreams, (tag) => [...allWanted].some((each) => each.has(tag)))
     if (!until$) return clientEnds$.pipe(endWith(undefined))
     // One signal often causes both. The promise lets `until$` win, whichever of them the signal reaches first.
     return merge(

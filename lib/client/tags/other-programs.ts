@@ -14,22 +14,24 @@ import { TimeoutError } from '../../errors'
 import { respond } from '../../events/respond'
 import type { Run } from '../../protocol/call'
 import { statsCall } from '../../protocol/calls/agent'
-import { streamCall } from '../../protocol/calls/events'
 import { queryCall } from '../../protocol/calls/queries'
+import { hasScript, type OwnStreams } from '../running/own-streams'
 
 /** The payload and the answer are JSON lists of tags. The other programs answer at once or not at all. */
 export const KEPT_TAGS_QUERY = 'keep-tags'
+const FILTERS = [`query:${KEPT_TAGS_QUERY}`] as const
 /** How long to wait for an answer, in ms. */
 const ANSWER_TIMEOUT = 1_000
 
 /**
  * Emits those of the tags that another program keeps, if any. An agent accepts only the first answer, so a third
- * program sets its tags again with its next check.
+ * program sets its tags again with its next check. So do all programs if the agent would give the query to a script.
  */
 export function keptByOthers(run: Run, tags: readonly string[]): Observable<readonly string[]> {
   if (tags.length === 0) return EMPTY
   return run(statsCall()).pipe(
-    concatMap(({ agent }) => {
+    concatMap(({ agent, event_handlers }) => {
+      if (hasScript(event_handlers, FILTERS)) return EMPTY
       const options = { filterNodes: [agent.name], timeout: ANSWER_TIMEOUT }
       return run(queryCall(KEPT_TAGS_QUERY, JSON.stringify(tags), options))
     }),
@@ -39,18 +41,20 @@ export function keptByOthers(run: Run, tags: readonly string[]): Observable<read
 }
 
 /** Answers the other programs. Like any stream, it keeps the client connected, and completes when the client ends. */
-export function answerOthers(run: Run, keeps: (tag: string) => boolean): Observable<never> {
+export function answerOthers(ownStreams: OwnStreams, keeps: (tag: string) => boolean): Observable<never> {
   const answer = (question: string): string | undefined => {
     const kept = (JSON.parse(question) as string[]).filter(keeps)
     return kept.length > 0 ? JSON.stringify(kept) : undefined
   }
-  return run(streamCall(`query:${KEPT_TAGS_QUERY}`)).pipe(
-    // The agent may be too busy to accept the stream in time. If it cannot be reached at all, the error has `notSent`.
-    retry({
-      delay: (error: unknown) =>
-        error instanceof TimeoutError && !error.notSent ? of('again') : throwError(() => error),
-    }),
-    respond(({ text }) => answer(text), { onError: () => undefined }),
-    ignoreElements(),
-  )
+  return ownStreams
+    .of(FILTERS, (queries$) => queries$ ?? EMPTY)
+    .pipe(
+      // The agent may be too busy to accept the stream in time. If it cannot be reached at all, the error has `notSent`.
+      retry({
+        delay: (error: unknown) =>
+          error instanceof TimeoutError && !error.notSent ? of('again') : throwError(() => error),
+      }),
+      respond(({ text }) => answer(text), { onError: () => undefined }),
+      ignoreElements(),
+    )
 }

@@ -21,8 +21,8 @@ export class WantedTags {
   /** Takes over a change that the client has made with `tags()`, so that the next check does not undo it. */
   adopt(set: Tags, removed: readonly string[]): void {
     for (const tag of removed) this.values.delete(tag)
-    for (const [tag, value] of Object.entries(set))
-      if (this.values.has(tag)) this.values.set(tag, asReturned(value))
+    this.release(Object.keys(set))
+    for (const [tag, value] of Object.entries(set)) if (this.has(tag)) this.values.set(tag, asReturned(value))
   }
 
   has(tag: string): boolean {
@@ -40,7 +40,7 @@ export class WantedTags {
     return targets
   }
 
-  /** Stops removing these tags, so that another program may have them. */
+  /** Stops removing these tags, because somebody else has set them. */
   release(tags: Iterable<string>): void {
     for (const tag of tags) if (!this.has(tag)) this.values.delete(tag)
   }
