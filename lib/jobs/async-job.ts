@@ -6,7 +6,6 @@ import { SerfError } from '../errors'
 import { codeOf, messageOf } from '../support/system-error'
 import { resolveJob, type AsyncJobOptions, type Job } from './job-options'
 import { hasEnded, type JobState } from './job-state'
-import { warnOfArgument } from './mistakes'
 import { canBeReaped, isSupervised, readJob } from './read-job'
 import { processesOf, sendSignal, signalGroups } from './processes'
 import { startJob } from './start-job'
@@ -19,13 +18,6 @@ export type JobResult = 'success' | 'failed'
 
 /** How often `watch` reads the state, in ms. */
 const WATCH_INTERVAL = 200
-
-const START_TAKES_NOTHING =
-  'AsyncJob.start ignores its argument. Pass the command and its options to new AsyncJob(), and use watch() to wait ' +
-  'for the end.'
-const STOP_TAKES_NOTHING =
-  'AsyncJob.stop ignores its argument. Use kill(signal) for another signal, the option forceKillAfterDelay for ' +
-  'another delay, and watch() to wait for the end.'
 
 /**
  * A command that outlives the process that starts it. An agent waits for each handler, so a handler should start long
@@ -59,9 +51,7 @@ export class AsyncJob {
    * @throws SerfError `UNSUPPORTED_PLATFORM` on Windows, or with the system's code (`ENOENT`, `ENOTDIR`, `EACCES`,
    *   `ENOSPC`, ...) if the state file cannot be created, usually because its folder does not exist.
    */
-  start(): JobResult
-  start(...args: unknown[]): JobResult {
-    warnOfArgument(args, START_TAKES_NOTHING)
+  start(): JobResult {
     if (process.platform === 'win32')
       throw new SerfError('AsyncJob does not work on Windows', 'UNSUPPORTED_PLATFORM')
     try {
@@ -92,9 +82,7 @@ export class AsyncJob {
    * that it was started with. Returns `success` or `failed` as {@link AsyncJob.kill} does, without waiting for the end.
    * The state becomes `finished` when no process of the job is left.
    */
-  stop(): JobResult
-  stop(...args: unknown[]): JobResult {
-    warnOfArgument(args, STOP_TAKES_NOTHING)
+  stop(): JobResult {
     waitForStart(this)
     const record = this.read()
     return askSupervisorToStop(record) || signalJob(record, 'SIGTERM') ? 'success' : 'failed'

@@ -19,27 +19,28 @@ afterEach(async () => {
 const call = (method: 'start' | 'stop' | 'kill' | 'watch', ...args: unknown[]): unknown =>
   Reflect.apply(job[method].bind(job), undefined, args)
 
-it('start and stop do not warn when they are used as callbacks', () => {
-  expect(call('start', { type: 'query', name: 'backup' })).toBe('success')
-  expect(call('stop', 'SIGINT', 2)).toBe('success')
-  call('stop', 0)
+it.each([
+  ['an event of respond', [{ type: 'query', name: 'backup' }]],
+  ['the arguments of a signal listener', ['SIGINT', 2]],
+  ['a number from interval', [1]],
+  ['the value of a promise', ['done']],
+  ['the callback of a test hook', [() => undefined]],
+])('start and stop ignore %s without a warning', (_what, args) => {
+  expect([call('start', ...args), call('stop', ...args)]).toEqual(['success', 'success'])
   expect(warnings).toEqual([])
 })
 
-it('start and stop work, but warn once of an argument that they ignore', () => {
-  expect([call('start', ['--full']), call('stop', 'SIGINT')]).toEqual(['success', 'success'])
-  call('stop', 30_000)
-  expect(warnings).toEqual([
-    expect.stringMatching(/^AsyncJob\.start ignores its argument.*new AsyncJob/),
-    expect.stringMatching(/^AsyncJob\.stop ignores its argument.*kill\(signal\).*forceKillAfterDelay/),
-  ])
-})
-
-it("the options warn of child_process's words for stdio", () => {
-  folder.job({ command: 'true', stdout: './pipe', stderr: 'inherit' })
+it("the options warn of child_process's words for stdio, but not of a file named pipe", () => {
+  folder.job({ command: 'true', stdout: 'pipe', stderr: 'inherit' })
   expect(warnings).toEqual([
     expect.stringContaining('stderr is a path, so the job writes to a file named "inherit"'),
   ])
+})
+
+it('the options do not warn in the script for a query, because the warning would be part of its answer', () => {
+  jest.replaceProperty(process, 'env', { ...process.env, SERF_EVENT: 'query' })
+  folder.job({ command: 'true', stdout: 'ignore' })
+  expect(warnings).toEqual([])
 })
 
 it('watch refuses a callback, which it would never call', () => {
