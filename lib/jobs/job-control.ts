@@ -1,6 +1,7 @@
 import { checkString, shown } from '../support/arguments'
 import type { AsyncJob } from './async-job'
 import type { JobState } from './job-state'
+import { canSeeProcesses } from './processes'
 import { canBeReaped } from './read-job'
 import { shortMessageOf, type JobRecord } from './state-file'
 import { waitForStart } from './wait-for-start'
@@ -90,7 +91,8 @@ function start(job: AsyncJob): string {
   return error === undefined ? result : `failed: ${error}`
 }
 
-function whyNotStarted({ pid, error }: JobState): string | undefined {
+function whyNotStarted({ status, pid, error }: JobState): string | undefined {
+  if (status === 'lost' && !canSeeProcesses()) return undefined
   return pid === undefined ? error : undefined
 }
 

@@ -18,6 +18,9 @@ export function findProcess(pid: number): Process | undefined {
   return process.platform === 'linux' ? readProc(pid) : ps('-p', String(pid))[0]
 }
 
+/** Node's permission model can deny access to /proc. Every job that runs then looks `lost`. */
+export const canSeeProcesses = (): boolean => findProcess(process.pid) !== undefined
+
 /**
  * The `identity` of a state file, `SUPERVISOR/COMMAND/STARTED`: the start times of the two processes, and the job's
  * `started`. Only earlier versions of serfx read the last part.

@@ -30,8 +30,15 @@ export function spawnSupervisor(job: Job, id: string): ChildProcess {
 /** A program that can run JavaScript, and the argument that makes it evaluate a string. */
 function findRuntime(): [string, string] {
   // An upgrade may have removed the runtime of a service that still runs.
-  if (isSingleExecutable() || !existsSync(process.execPath)) return ['node', '-e']
+  const isRemoved = mayRead(process.execPath) && !existsSync(process.execPath)
+  if (isSingleExecutable() || isRemoved) return ['node', '-e']
   return [process.execPath, 'deno' in process.versions ? 'eval' : '-e']
+}
+
+/** Under Node's permission model, even `existsSync` throws for a path that the program may not read. */
+function mayRead(path: string): boolean {
+  const { permission } = process as Partial<NodeJS.Process>
+  return permission?.has('fs.read', path) ?? true
 }
 
 /** Whether `process.execPath` is the user's application, which would start again whatever its arguments are. */
@@ -52,8 +59,9 @@ function isSingleExecutable(): boolean {
  * job would keep the lock of `( flock 200; handler ) 200>lock`. Beyond stderr, `'ignore'` leaves a descriptor as it is.
  */
 function withoutOpenFiles(start: (stdio: ('ignore' | number)[]) => ChildProcess): ChildProcess {
+  const descriptors = mayRead('/dev/null') ? inheritableDescriptors() : []
   // Deno fails if `stdio` has the same descriptor twice.
-  const replacements = new Map(inheritableDescriptors().map((fd) => [fd, openSync('/dev/null', 'r')]))
+  const replacements = new Map(descriptors.map((fd) => [fd, openSync('/dev/null', 'r')]))
   const length = Math.max(2, ...replacements.keys()) + 1
   try {
     return start(Array.from({ length }, (_, fd) => replacements.get(fd) ?? 'ignore'))

@@ -45,7 +45,8 @@ function withOutput(output: string | undefined, ending: string): string {
 }
 
 /** The end of a file, after `offset`. Returns `undefined` for something that keeps no output, such as a pipe. */
-function readEnd(path = '/dev/null', offset = 0): string | undefined {
+function readEnd(path: string | undefined, offset = 0): string | undefined {
+  if (path === undefined) return undefined
   const stats = statSync(path, { throwIfNoEntry: false })
   if (stats === undefined) return '' // The first run creates the file.
   if (!stats.isFile()) return undefined
