@@ -26,7 +26,9 @@ export interface AsyncJobOptions {
   /** A file that the command's errors are appended to. It can be the same as `stdout`. Default: `/dev/null`. */
   stderr?: string | undefined
   /** Environment variables to add to the handler's own. A value of `undefined` changes nothing. */
-  environment?: Record<string, string | undefined> | undefined
+  // The first type checks the values that are given. The second lets a program read them as strings.
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- no other type allows both
+  environment?: (Record<string, string | undefined> & Record<string, any>) | undefined
   /** The command's working directory. Default: the handler's, or `/` if that has been removed. */
   cwd?: string | undefined
   /**

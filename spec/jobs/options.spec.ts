@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
-import { AsyncJob } from 'serfx/jobs'
+import { AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { ended, JobFolder } from '../support/run/job-folder'
 import { buildEntry } from '../support/run/jobs-entry'
 
@@ -39,6 +39,17 @@ it('takes the real process.env as environment, which jest replaces with a copy',
   expect(execFileSync(process.execPath, args, { cwd: folder.path, encoding: 'utf8' })).toBe(
     '{"status":"absent"}\n',
   )
+})
+
+it('has a type for environment that takes strings and undefined, and whose values can be used as strings', () => {
+  const withEnvironment = (environment: AsyncJobOptions['environment']) => environment ?? {}
+  const strings: Record<string, string> = withEnvironment({ A: '1' })
+  const values: string[] = Object.values(withEnvironment(strings))
+  expect(values).toEqual(['1'])
+  withEnvironment(process.env)
+  withEnvironment({ A: undefined })
+  // @ts-expect-error -- a number is not a string
+  withEnvironment({ A: 1 })
 })
 
 it('refuses a name of more than 128 bytes', () => {
