@@ -20,8 +20,8 @@ const NEEDS_REAP = 'reap the job before you start it again'
  * - `stop`, `kill`, `reap`: answers `success` or `failed`.
  * - `check` or `status`: answers with the state as JSON. It has a `reason` if the job is being stopped, or must be
  *   reaped before it can start again.
- * - `tail`: answers with the last lines of the job's `stdout`, as many as fit. If the job has ended with anything but
- *   exit status 0, the last lines of its `stderr` follow.
+ * - `tail`: answers with the last lines of the job's `stdout`, as many as fit. If there are none, or if the job has
+ *   ended with anything but exit status 0, the last lines of its `stderr` follow.
  * - `help`, or an empty payload: lists these words.
  *
  * Any other payload is answered with `failed`. If a method throws, the answer is `failed: ` and the reason, because a

@@ -15,13 +15,14 @@ const MAX_READ_BYTES = 65_536
 
 const ERRORS_NOT_KEPT = '(errors are not kept: set the option `stderr` to a file)'
 
-/** The last lines that a job has printed, as many as fit into an answer. If it went wrong, its errors follow. */
+/** As many of a job's last lines as fit into an answer. Its stderr follows if it went wrong, or if stdout is empty. */
 export function tail(job: Job, { state, offset, stderrOffset }: JobRecord): string {
   if (state.status === 'failed') return `(the command could not be started: ${state.error})`
   const output = readEnd(job.stdout, offset)
-  if (!wentWrong(state)) return lastLines(output ?? throwNotKept('the option `stdout` to a file'))
+  if (output && !wentWrong(state)) return lastLines(output)
 
   const errors = readEnd(job.stderr, stderrOffset)
+  if (!errors && !wentWrong(state)) return output ?? throwNotKept('the option `stdout` to a file')
   if (output === undefined && errors === undefined) throwNotKept('the options `stdout` and `stderr` to files')
   if (errors === undefined) return withOutput(output, ERRORS_NOT_KEPT)
   if (errors === '' || job.stderr === job.stdout) return lastLines(output ?? '')

@@ -189,6 +189,16 @@ describe('tail', () => {
     expect(ask('tail')).toBe('new')
   })
 
+  it('gives the stderr of a running job while its stdout is empty', async () => {
+    writeFileSync(folder.at('err'), 'of yesterday\n')
+    const { ask } = control({ command: 'echo copying >&2; sleep 300', stderr: folder.at('err') })
+    ask('start')
+    await until('it has logged', () => folder.read('err').endsWith('copying\n'))
+    expect(ask('tail')).toBe('(stderr)\ncopying')
+    writeFileSync(folder.at('out'), 'result\n')
+    expect(ask('tail')).toBe('result')
+  })
+
   it('says why there is no output', () => {
     const answers = [undefined, '/dev/null'].map((stdout) => control({ stdout }).ask('tail'))
     const unset = 'failed: no output is kept: set the option `stdout` to a file'
@@ -219,8 +229,16 @@ describe('tail of a job that has ended', () => {
     ['exit 2', 'result\n(stderr)\nproblem'],
     ['kill -KILL $$', 'result\n(stderr)\nproblem'],
     ['exit 0', 'result'],
-  ])('adds the errors only if it went wrong: %s', async (end, answer) => {
+  ])('adds the errors to the output only if it went wrong: %s', async (end, answer) => {
     expect(await tailAfter(`${PRINT}; ${end}`)).toBe(answer)
+  })
+
+  it.each([
+    ['is empty', 'echo done >&2', {}],
+    ['has only empty lines', 'echo; echo done >&2', {}],
+    ['is not kept', 'echo result; echo done >&2', { stdout: undefined }],
+  ])('gives the stderr of a job that has succeeded if its stdout %s', async (_when, command, options) => {
+    expect(await tailAfter(command, options)).toBe('(stderr)\ndone')
   })
 
   it('says that errors are not kept without the option stderr, and keeps them out of stdout', async () => {
