@@ -12,7 +12,7 @@ import { until } from '../support/time/until'
 
 const folder = scriptFolder('handler')
 const name = 'ip-10-0-12-34.eu-central-1.compute.internal'
-const tags = { role: 'web', 'http-port': '80', größe: 'two\nlines' }
+const tags = { role: 'web', 'http-port': '80', größe: 'two\nlines', yazılım: 'api', 'ſﬁİ🦀': 'odd' }
 const settings = { name, tags, timeout: 50_000 }
 const query = { type: 'query', name: 'load' } as const
 
@@ -91,12 +91,13 @@ describe('runHandler, like a real agent,', () => {
     const ltime = Number(/_LTIME=(\d+)/.exec(real)?.[1])
     const { output } = await runHandler(RECORD, { type, name: 'record', payload: 'v1', ltime }, settings)
     expect([output, sent.error]).toEqual([real, undefined])
-    expect(output).toContain('SERF_TAG_GR__E=two\n')
+    for (const variable of ['GR__E=two', 'YAZILIM=api', 'S___=odd'])
+      expect(output).toContain(`SERF_TAG_${variable}\n`)
   })
 
   it('passes the same variables and lines for a member event', async () => {
     const changed = { role: 'a\tb\nc' } // An agent writes several tags in random order.
-    await valueOf(connection.tags(changed, ['http-port', 'größe']))
+    await valueOf(connection.tags(changed, ['http-port', 'größe', 'yazılım', 'ſﬁİ🦀']))
     const members = [{ name, addr: '127.0.0.1', tags: changed }]
     const result = await runHandler(RECORD, { type: 'member-update', members }, { name, tags: changed })
     expect(result).toMatchObject({

@@ -64,10 +64,16 @@ export function scriptInput(event: EventFields): ScriptInput {
 export function agentVariables(name: string, tags: Record<string, string>): Record<string, string> {
   const variables: Record<string, string> = { SERF_SELF_NAME: name, SERF_SELF_ROLE: tags['role'] ?? '' }
   for (const [tag, value] of Object.entries(tags)) {
-    variables[`SERF_TAG_${tag.replace(/\W/gu, '_').toUpperCase()}`] = value
+    variables[`SERF_TAG_${variableName(tag)}`] = value
   }
   return variables
 }
+
+/**
+ * An agent calls Go's `strings.ToUpper`, and then replaces all but `A-Z0-9_`. Go turns `ı` into `I` and `ſ` into `S`,
+ * but unlike JavaScript, it never makes two letters of one, such as `SS` of `ß`.
+ */
+const variableName = (tag: string): string => tag.replace(/[^\wıſ]/gu, '_').toUpperCase()
 
 function withNewline(payload: Buffer | null): Buffer {
   if (payload === null) return Buffer.alloc(0)
