@@ -115,11 +115,27 @@ describe('runHandler', () => {
     expect(await runHandler('echo sorry >&2; exit 3', query)).toEqual({
       answer: undefined,
       reason: 'FAILED',
-      explanation: 'the script has ended with exit status 3',
+      explanation: 'the script has ended with exit status 3. The output ends with:\nsorry',
       output: 'sorry\n',
       exitStatus: 3,
     })
     expect(await runHandler('kill -9 $$', query)).toMatchObject({ output: '', exitStatus: 137 })
+  })
+
+  it.each([
+    ['a script that is not executable', './plain.sh', /status 126\. [^]*Permission denied$/],
+    ['an error with a cause', `${process.execPath} throws.cjs`, /status 1\. [^]*\nError: no database\n/],
+    ['an answer that is too large', 'seq 1000', /1024\. The output ends with:\n961\n[\d\n]+\n1000$/],
+    ['one endless line', `${print(100_000)}; exit 1`, /status 1\. The output ends with:\nx{8192}$/],
+    ['a failure without output', 'echo; exit 1', /^the script has ended with exit status 1$/],
+  ])('explains %s', async (_what, command, expected) => {
+    writeFileSync(join(folder, 'plain.sh'), 'echo hello')
+    writeFileSync(join(folder, 'throws.cjs'), `throw new Error('no data' + 'base', { cause: new Error() })`)
+    expect((await runHandler(command, query, { cwd: folder })).explanation).toMatch(expected)
+  })
+
+  it('has no explanation if there is an answer', async () => {
+    expect(await runHandler('echo fine', query)).toMatchObject({ reason: undefined, explanation: undefined })
   })
 
   it('answers with the last 8192 bytes, and keeps the last MiB as the output', async () => {
@@ -150,8 +166,9 @@ describe('runHandler', () => {
       0,
       'a process that the script has started still has its output open after 3000 ms',
     ],
-  ])('kills the processes of `%s` at the timeout', async (command, exitStatus, explanation) => {
+  ])('kills the processes of `%s` at the timeout', async (command, exitStatus, sentence) => {
     const result = await runHandler(command, query, { timeout: 3_000 })
+    const explanation = `${sentence}. The output ends with:\n${Number(result.output)}`
     expect(result).toMatchObject({ answer: undefined, reason: 'TIMEOUT', explanation, exitStatus })
     await until('the child has ended', () => !isAlive(Number(result.output)))
   })

@@ -50,7 +50,7 @@ export interface HandlerResult {
   answer: CapturedAnswer | undefined
   /** Why there is no answer, or `undefined` if there is one. */
   reason: NoAnswerReason | undefined
-  /** The reason as a sentence with its figures, for the message of a failed test. */
+  /** The reason as a sentence, followed by the last lines of the output, for the message of a failed test. */
   explanation: string | undefined
   /** What the script has printed on stdout and stderr, in the order of writing, as UTF-8. At most the last MiB. */
   output: string
@@ -63,6 +63,9 @@ export interface HandlerResult {
 
 /** An agent keeps only the end of the output. Source: serf 0.9.4, cmd/serf/command/agent/invoke.go, `maxBufSize`. */
 const KEPT_BYTES = 8192
+
+/** Enough for the message of an uncaught error, which Node prints before the stack and the `cause`. */
+const EXPLANATION_LINES = 40
 
 /**
  * Runs a handler script in any language as an agent would, and resolves when it has ended. It also resolves if the
@@ -86,7 +89,8 @@ export async function runHandler(
 
   const payload = outcome.output.subarray(-KEPT_BYTES)
   const size = queryTime === undefined ? undefined : responseSize(queryTime, name, payload)
-  const [reason, explanation] = whyNoAnswer(outcome, timeout, size, sizeLimit) ?? []
+  const [reason, sentence] = whyNoAnswer(outcome, timeout, size, sizeLimit) ?? []
+  const explanation = sentence === undefined ? undefined : withLastLines(sentence, payload)
   const answer = reason === undefined ? contentOf(payload) : undefined
   return { answer, reason, explanation, output: outcome.output.toString(), exitStatus: outcome.exitStatus }
 }
@@ -140,4 +144,9 @@ function whyNoAnswer(
   if (output.length === 0) return ['NO_OUTPUT', 'the script has printed nothing']
   if (size <= sizeLimit) return undefined
   return ['TOO_LARGE', `the encoded response has ${size} bytes, and the limit is ${sizeLimit}`]
+}
+
+function withLastLines(sentence: string, output: Buffer): string {
+  const lines = output.toString().trimEnd().split('\n').slice(-EXPLANATION_LINES).join('\n')
+  return lines === '' ? sentence : `${sentence}. The output ends with:\n${lines}`
 }
