@@ -159,8 +159,9 @@ describe('runHandler', () => {
     expect(output).toBe('test plain test-agent here')
   })
 
-  it.each([
+  it.concurrent.each([
     ['sleep 600 & echo $!; wait', undefined, 'the script has not ended within 3000 ms'],
+    [`timeout 600 sh -c 'echo $$; exec sleep 600'`, undefined, 'the script has not ended within 3000 ms'],
     [
       'sleep 600 & echo $!',
       0,

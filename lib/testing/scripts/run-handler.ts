@@ -69,7 +69,7 @@ const EXPLANATION_LINES = 40
 
 /**
  * Runs a handler script in any language as an agent would, and resolves when it has ended. It also resolves if the
- * script fails. It needs `/bin/sh`, so it does not work on Windows.
+ * script fails. If this process ends first, the script is killed. It needs `/bin/sh`, so it does not work on Windows.
  * @param command A shell command as in `event_handlers`, but without the filter: `./upcase.mjs`, `python3 load.py`.
  * @throws TypeError or RangeError (as a rejection) for a wrong argument.
  * @example
