@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { chromium } from 'playwright-core'
+import { chromiumPath } from './chromium.ts'
 
 const pathOf = (path) => fileURLToPath(new URL(path, import.meta.url))
 
@@ -14,7 +15,7 @@ let url
 for await (const line of createInterface(program.stdout)) if ((url = /http:\S+/.exec(line)?.[0])) break
 console.log('In five and a half minutes, the chart is full and a member has failed.')
 await delay(330_000)
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM_BIN ?? '/usr/bin/chromium' })
+const browser = await chromium.launch({ executablePath: chromiumPath() })
 const page = await browser.newPage()
 await page.goto(url)
 await page.locator('.member[data-status=failed]').waitFor({ timeout: 180_000 })

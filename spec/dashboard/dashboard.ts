@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Browser, type BrowserContext, chromium, type Locator, type Page } from 'playwright-core'
+import { chromiumPath } from '../../examples/dashboard/chromium'
 import {
   type Dashboard,
   type DashboardOptions,
@@ -69,8 +70,7 @@ export function withBrowser(): {
     folder = mkdtempSync(join(tmpdir(), 'serfx-dashboard-'))
     execFileSync(process.execPath, [join(EXAMPLE, 'build.mjs'), folder])
     browser = await chromium.launch({
-      // Debian's, or the one that $CHROMIUM_BIN names.
-      executablePath: process.env['CHROMIUM_BIN'] ?? '/usr/bin/chromium',
+      executablePath: chromiumPath(),
       args: ['--disable-background-networking'],
     })
     context = await browser.newContext({ viewport: { width: 1280, height: 860 } })
