@@ -122,7 +122,7 @@ it.concurrent.each([
   expect((await fetch(`${dashboard.url}healthz`)).status).toBe(503)
 })
 
-it.concurrent('shows since when an agent runs, and how many keys its cluster has', async () => {
+it.concurrent('knows since when an agent runs, and how many keys its cluster has', async () => {
   const before = Date.now()
   await using agent = await SerfAgent.start({ name: API, encryptKey: Buffer.alloc(32, 1).toString('base64') })
   const after = Date.now()
@@ -158,6 +158,53 @@ it.concurrent('an agent that sees the cluster takes over from one that is alone'
   await page.getByText('This agent sees no other member').waitFor()
   expect(await healthz()).toMatchObject({ alone: true, stats: { name: API } })
 })
+
+it.concurrent(
+  'reports a split, and switches only to an agent that keeps seeing twice as many members',
+  async () => {
+    // Each of the two agents has a list of its own, as in a partition.
+    const nodes = [API, 'b-2', 'b-3', WEB_1, 'a-2', 'a-3', 'a-4']
+    const members = nodes.map((name) => ({ name }))
+    await using small = await TestAgent.start({ name: API, members })
+    await using large = await TestAgent.start({ name: WEB_1, members })
+    await using dashboard = await dashboardOf([small, large], { page: built() })
+    await using page = await open(dashboard.url)
+    const { cluster } = dashboard
+    const answers = jest.spyOn(cluster, 'setAvailable')
+    const checks = (count: number) => {
+      answers.mockClear()
+      const done = () => answers.mock.calls.filter(([, { agent }]) => agent.name === WEB_1).length
+      return until(`${count} checks of the other agent`, () => done() >= count, 60_000)
+    }
+    const split = page.getByText('The cluster is probably split')
+    await page.getByText(`${WEB_1} on standby`).waitFor()
+    await member(page, WEB_1).waitFor()
+    expect(await split.count()).toBe(0)
+
+    // 4 against 3 is no reason to switch.
+    for (const name of nodes.slice(0, 3)) large.fail(name)
+    for (const name of nodes.slice(3)) small.fail(name)
+    await split.getByText(`The dashboard reaches ${WEB_1}, but the agent in use does not.`).waitFor()
+    await page
+      .locator('.agents [data-status=unknown]', { hasText: 'is on another side, and sees 4' })
+      .waitFor()
+    // Nor is 4 against 2 for a moment.
+    small.fail('b-3')
+    await until('the lead', () => cluster.state.agents[0]?.alive === 2)
+    await checks(1)
+    small.join({ name: 'b-3' })
+    await checks(3)
+    expect(cluster.state.events.filter(({ type }) => type === 'gap')).toEqual([])
+    expect(cluster.state.health?.name).toBe(API)
+
+    small.fail('b-3')
+    await page.getByText(`${WEB_1} in use`).waitFor()
+    await split.getByText(`reaches ${API}`).waitFor()
+    // A failed member that does not answer the dashboard either is simply down.
+    await small.stop()
+    await split.waitFor({ state: 'detached' })
+  },
+)
 
 it.concurrent('an unknown member survives a restart of the dashboard, until it is dismissed', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'serfx-history-'))

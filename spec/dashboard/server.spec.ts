@@ -3,7 +3,7 @@ import { request } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { TestAgent } from 'serfx/testing'
-import { nextAgent } from '../../examples/dashboard/failover'
+import { nextAgent, seesBetter } from '../../examples/dashboard/failover'
 import { readOptions } from '../../examples/dashboard/server/options'
 import { ACTIONS } from '../../examples/dashboard/state'
 import { until } from '../support/time/until'
@@ -94,6 +94,18 @@ it.each([
 ])('after the first of three agents, failover chooses %s', (_, first, second, third, chosen) => {
   const agents = [first, second, third].map(([alive, healthScore]) => ({ address: '', alive, healthScore }))
   expect(nextAgent(agents, 0)).toBe(chosen)
+})
+
+it.each([
+  [true, 'twice as many alive members', [6, 0], [3, 0]],
+  [false, 'fewer than twice as many', [5, 0], [3, 0]],
+  [true, 'a health score of 0 against 4', [2000, 0], [2000, 4]],
+  [false, 'a health score of 0 against 3', [2000, 0], [2000, 3]],
+  [false, 'a health score of 1 against 7', [2000, 1], [2000, 7]],
+  [false, 'a better score, but half as many members', [3, 0], [6, 7]],
+])('an agent takes over (%s) with %s', (expected, _, standby, inUse) => {
+  const [one, other] = [standby, inUse].map(([alive, healthScore]) => ({ address: '', alive, healthScore }))
+  expect(seesBetter(one, other)).toBe(expected)
 })
 
 it('/healthz has the fields of earlier versions', async () => {

@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
 import { seesBetter } from '../failover'
-import { type Agent, isAlone } from '../state'
+import { type Agent, isAlone, type ShownMember } from '../state'
 import { redraw, select } from './choices'
 import { countOf, minuteOf, timeOf, visible } from './text'
 import type { View } from './view'
@@ -13,10 +13,12 @@ export function header(
   const started = health?.started
   const facts = health && [
     started && `${started.earlier ? 'started before' : 'started'} ${minuteOf(started.since)}`,
-    health.encrypted
-      ? `encrypted${health.keys === undefined ? '' : ` with ${countOf(health.keys, 'key')}`}`
-      : 'not encrypted',
+    health.encrypted ? 'encrypted' : 'not encrypted',
   ]
+  const beyond = agents.filter(
+    (agent) => agent.address !== connection.address && isBeyondSplit(agent, members),
+  )
+  const warning = reason === undefined ? warningOf(beyond, members) : undefined
   return html`<header class="row">
       <img src="icon.svg" alt="" width="28" height="28" />
       <h1>${visible(health?.name ?? 'Serf')}</h1>
@@ -37,24 +39,39 @@ export function header(
             ${visible(reason)} ${asOf === undefined ? nothing : html`<b>Last updated ${timeOf(asOf)}.</b>`}
           </p>`
     }
-    ${
-      reason === undefined && isAlone(members)
-        ? html`<p class="problem">
-            This agent sees no other member. They may all be down, or the agent may be cut off from them.
-          </p>`
-        : nothing
-    }
-    ${agents.length > 1 && connection.status === 'ready' ? agentList(agents, connection.address) : nothing}`
+    ${warning === undefined ? nothing : html`<p class="problem">${visible(warning)}</p>`}
+    ${agents.length > 1 && connection.status === 'ready' ? agentList(agents, connection.address, beyond) : nothing}`
+}
+
+/** Whether an agent answers the dashboard, although the agent in use lists it as failed, or not at all. */
+function isBeyondSplit({ name, alive }: Agent, members: readonly ShownMember[]): boolean {
+  if (alive === undefined || members.length === 0) return false
+  const status = members.find((member) => member.name === name)?.status ?? 'unknown'
+  return status === 'failed' || status === 'unknown'
+}
+
+function warningOf(beyond: readonly Agent[], members: readonly ShownMember[]): string | undefined {
+  if (beyond.length > 0) {
+    const names = beyond.map(({ name }) => name).join(', ')
+    const split = 'The cluster is probably split, and this page shows only one side.'
+    return `${split} The dashboard reaches ${names}, but the agent in use does not.`
+  }
+  return isAlone(members)
+    ? 'This agent sees no other member. They may all be down, or the agent may be cut off from them.'
+    : undefined
 }
 
 /** Shows which agent is in use, and whether the others could take over. */
-function agentList(agents: readonly Agent[], current: string): TemplateResult {
+function agentList(agents: readonly Agent[], current: string, beyond: readonly Agent[]): TemplateResult {
   const inUse = agents.find(({ address }) => address === current)
   const conditionOf = (agent: Agent): [status: string, text: string] => {
     if (agent === inUse) return ['alive', 'in use']
     if (agent.problem) return ['failed', agent.problem.error]
     if (agent.alive === undefined) return ['none', 'has not answered yet']
-    return seesBetter(inUse, agent) ? ['failed', 'is cut off from the cluster'] : ['alive', 'on standby']
+    if (seesBetter(inUse, agent)) return ['failed', 'is cut off from the cluster']
+    return beyond.includes(agent)
+      ? ['unknown', `is on another side, and sees ${countOf(agent.alive, 'alive member')}`]
+      : ['alive', 'on standby']
   }
   return html`<p class="row agents">
     ${agents.map((agent) => {

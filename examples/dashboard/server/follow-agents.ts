@@ -27,6 +27,8 @@ export interface AgentOptions {
 const RETRY_DELAY = 1_000
 /** How often the dashboard checks which agents could take over, in ms. */
 const CHECK_INTERVAL = 2_000
+/** In ms. A dead agent must count as down before Serf lists it as failed, or else the page would report a split. */
+const CHECK_TIMEOUT = 3_000
 /** In a large outage, an agent that has not heard of it yet seems better for a moment. So it must stay better. */
 const CHECKS_TO_SWITCH = 3
 
@@ -61,7 +63,9 @@ export function followAgents({ addresses, authKey = '' }: AgentOptions, cluster:
 
 /** Emits each time the agent answers. The connection stays open, because the agent logs a line for each new one. */
 const check = (address: string, authKey: string, cluster: Cluster): Observable<void> =>
-  connect({ host: address, authKey }, ({ stats }) => every(CHECK_INTERVAL, stats)).pipe(
+  connect({ host: address, authKey, timeout: CHECK_TIMEOUT }, ({ stats }) =>
+    every(CHECK_INTERVAL, stats),
+  ).pipe(
     map((stats) => cluster.setAvailable(address, stats)),
     catchError((error: unknown) => {
       cluster.setUnavailable(address, error)

@@ -109,7 +109,7 @@ it.concurrent('says that an action is under way, sends it once, and reports its 
   agent.requests$.subscribe(({ command, body }) => command === 'event' && sent.push(body))
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ACTIONS })
   await using page = await open(dashboard.url)
-  await page.getByText(/encrypted with 1 key$/).waitFor()
+  await page.getByText(/· encrypted$/).waitFor()
   const send = await filledForm(page, 'Event', { Event: 'deploy' })
   expect((await page.getByLabel('Coalesce').boundingBox())?.width).toBeLessThan(20)
   await send.click()
