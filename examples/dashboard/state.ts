@@ -72,7 +72,7 @@ export interface Health {
   /** When the agent started. With `earlier`, it started before that time. */
   started?: { since: number; earlier: boolean } | undefined
   encrypted: boolean
-  /** How many keys the cluster has. */
+  /** How many keys the cluster had up to 5 minutes ago. Only `/healthz` reports it. */
   keys?: number | undefined
   /** 0 is healthy. */
   healthScore: number
@@ -202,6 +202,9 @@ export interface QueryRequest {
   /** Milliseconds. */
   timeout: number
 }
+
+/** The header with which the server tells a page the `id` of the query that it has sent. */
+export const QUERY_ID = 'Query-Id'
 
 /** How many entries of each kind are kept. */
 const KEPT = 2_000

@@ -5,6 +5,7 @@ import { timeOf, visible } from './text'
 
 /** How long the page waits for the server, in ms. A join takes 10 s for each address that does not answer. */
 const TIMEOUT = 120_000
+const UNCONFIRMED = 'The server of the dashboard did not confirm it, but may have done it.'
 
 /** An action, and what the page says about it. */
 export interface Request {
@@ -18,28 +19,35 @@ export interface Request {
   done: string
 }
 
-/** The panel in which an action was started. */
-type Panel = 'actions' | 'members'
+/** Where an action was started: in its form, or among the members. */
+type Place = Action | 'members'
 
-const outcomes = new Map<Panel, { state: 'busy' | 'done' | 'error'; text: string; at: number }>()
+const outcomes = new Map<Place, { state: 'busy' | 'done' | 'error'; text: string; at: number }>()
 
-export const isBusy = (panel: Panel): boolean => outcomes.get(panel)?.state === 'busy'
+export const isBusy = (place: Place): boolean => outcomes.get(place)?.state === 'busy'
 
-/** Asks the server to do something. */
-export async function act(panel: Panel, { action, body, question, doing, done }: Request): Promise<void> {
-  if (question !== undefined && !confirm(visible(question))) return
+/** Asks the server to do something. Resolves with the server's response if it was done. */
+export async function act(
+  place: Place,
+  { action, body, question, doing, done }: Request,
+): Promise<Response | undefined> {
+  if (question !== undefined && !confirm(visible(question))) return undefined
   const show = (state: 'busy' | 'done' | 'error', text: string) => {
-    outcomes.set(panel, { state, text, at: Date.now() })
+    outcomes.set(place, { state, text, at: Date.now() })
     redraw()
   }
   show('busy', `${doing}…`)
-  const error = await post(action, body)
-  if (error === undefined) show('done', `${done}.`)
-  else show('error', `${doing} failed. ${error}`)
+  const result = await post(action, body)
+  if (typeof result === 'string') {
+    show('error', `${doing} failed. ${result}`)
+    return undefined
+  }
+  show('done', `${done}.`)
+  return result
 }
 
 /** Resolves with the reason if the action was not done. */
-async function post(action: Action, body: object): Promise<string | undefined> {
+async function post(action: Action, body: object): Promise<Response | string> {
   try {
     const response = await fetch(action, {
       method: 'POST',
@@ -47,15 +55,18 @@ async function post(action: Action, body: object): Promise<string | undefined> {
       body: JSON.stringify(body),
       signal: AbortSignal.timeout(TIMEOUT),
     })
-    return response.ok ? undefined : ((await response.json()) as { error: string }).error
+    if (response.status === 204) return response
+    // Any other answer may come from a proxy.
+    const { error } = (await response.json()) as { error?: unknown }
+    return typeof error === 'string' ? error : UNCONFIRMED
   } catch {
-    return 'The server of the dashboard did not confirm it, but may have done it.'
+    return UNCONFIRMED
   }
 }
 
-/** What has become of the last action of a panel. */
-export function outcome(panel: Panel): TemplateResult {
-  const last = outcomes.get(panel)
+/** What has become of the last action that was started in this place. */
+export function outcome(place: Place): TemplateResult {
+  const last = outcomes.get(place)
   return html`<div class="outcome" role="status" data-state=${last?.state ?? 'none'}>
     ${last ? html`<time>${timeOf(last.at)}</time> ${visible(last.text)}` : nothing}
   </div>`

@@ -1,8 +1,9 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
 import { keyed } from 'lit-html/directives/keyed.js'
-import type { Action } from '../state'
+import { type Action, QUERY_ID } from '../state'
 import { act, ignoreSecondClick, isBusy, outcome } from './act'
 import { choice, choose, redraw } from './choices'
+import { setOpen } from './fold'
 import { type Field, type Form, FORMS } from './forms'
 import { list } from './list'
 import { heading } from './panel'
@@ -13,6 +14,8 @@ import type { View } from './view'
 
 /** What the user has typed into each form. */
 const drafts = new Map<Form, Record<string, string>>()
+/** The id of the last query that this page has sent. */
+let ownQuery: string | undefined
 
 /** Forms for the actions that the server allows, and the responses to queries. */
 export function actions(view: View): unknown {
@@ -29,19 +32,26 @@ export function actions(view: View): unknown {
   const queries = shown === 'query' ? view.queries : []
   return html`<section id="actions" aria-label="Actions">
     ${heading('Actions', view, toolbar('row kinds', 'Kinds of actions', allowed.map(tab)))}
-    ${keyed(shown, formOf(shown, form, view))} ${outcome('actions')}
+    ${keyed(shown, formOf(shown, form, view))} ${outcome(shown)}
     ${
       queries.length > 0
         ? list(
             'queries',
             queries,
             ({ id }) => id,
-            (query, index) => queryResult(query, index === 0, view.now),
-            '',
+            (query) => queryResult(query, view.now),
+            { none: '', selection: [ownQuery] },
           )
         : nothing
     }
   </section>`
+}
+
+/** Opens it in place of this page's previous query. Those of other pages stay as they are. */
+function openOwnQuery(id: string): void {
+  if (ownQuery !== undefined) setOpen(`query ${ownQuery}`, false)
+  ownQuery = id
+  setOpen(`query ${id}`, true)
 }
 
 function formOf(action: Action, form: Form, { members, health }: View): TemplateResult {
@@ -52,15 +62,17 @@ function formOf(action: Action, form: Form, { members, health }: View): Template
     drafts.set(form, Object.fromEntries(new FormData(currentTarget)) as Record<string, string>)
     redraw()
   }
-  const submit = (event: Event) => {
+  const submit = async (event: Event) => {
     event.preventDefault()
-    if (request) void act('actions', { action, ...request })
+    const response = request && (await act(action, { action, ...request }))
+    const id = response?.headers.get(QUERY_ID)
+    if (id) openOwnQuery(id)
   }
   return html`<form class="row" aria-label=${form.title} @input=${read} @submit=${submit}>
     ${form.fields.map((field) => input(field, typed[field.name]))}
     <button
       class=${action === 'leave' ? 'danger' : 'main'}
-      ?disabled=${!request || isBusy('actions')}
+      ?disabled=${!request || isBusy(action)}
       @click=${ignoreSecondClick}
     >
       ${visible(button)}

@@ -5,7 +5,7 @@ import { activeFilters, choice, filterField, hasWords, toggle, wordsOf } from '.
 import { isOpen, nameList, NAMES_SHOWN, trackOpen } from './fold'
 import { list } from './list'
 import { heading } from './panel'
-import { countOf, payloadText, timeOf, visible } from './text'
+import { changeText, countOf, payloadText, timeOf, visible } from './text'
 import { toolbar } from './toolbar'
 import type { View } from './view'
 
@@ -29,7 +29,10 @@ export function events(view: View): TemplateResult {
       filterField('events', 'Filter the events'),
     )}
     ${activeFilters(['type', 'events'], shown.length, events.length)} ${chart(view)}
-    ${list('events', shown, ({ id }) => id, row, events.length > 0 ? 'No event matches the filters.' : 'No events yet.')}
+    ${list('events', shown, ({ id }) => id, row, {
+      none: events.length > 0 ? 'No event matches the filters.' : 'No events yet.',
+      selection: ['type', 'events'].map(choice),
+    })}
   </section>`
 }
 
@@ -48,7 +51,7 @@ function row(event: ShownEvent): TemplateResult {
         ${description(event)} ${redelivered ? html`<small>${again}</small>` : nothing}
         ${ltime === undefined ? nothing : html`<small class="extra">ltime ${ltime}</small>`}
       </span>
-      ${change ? html`<bdi class="change">${visible(change)}</bdi>` : nothing}
+      ${change ? changeText(change) : nothing}
     </summary>
     ${names.length > NAMES_SHOWN && isOpen(key) ? html`<p class="more">${nameList(names)}</p>` : nothing}
   </details>`

@@ -10,7 +10,7 @@ const opened = new Set<string>()
 
 export const isOpen = (key: string): boolean => opened.has(key)
 
-function setOpen(key: string, open: boolean): void {
+export function setOpen(key: string, open: boolean): void {
   if (open) opened.add(key)
   else opened.delete(key)
   redraw()
@@ -23,7 +23,7 @@ export const trackOpen =
     setOpen(key, currentTarget.open)
 
 /** A button that shows and hides the content. */
-export const fold = (key: string, label: string, content: () => unknown): TemplateResult =>
+const fold = (key: string, label: string, content: () => unknown): TemplateResult =>
   html`<button
       class="link"
       tabindex="-1"

@@ -10,12 +10,16 @@ const KEYS: Readonly<Record<string, string>> = {
   p: '#pause',
 }
 
-/** The keys do nothing while the focus is in a field. */
+/** Apart from Esc, the keys do nothing while the focus is in a field. */
 export function listenToKeys(): void {
   addEventListener('keydown', (event) => {
     const { target, key, ctrlKey, metaKey, altKey } = event
+    if (key === 'Escape' && choice('panel') !== '') {
+      // The browser would also clear a filter field.
+      event.preventDefault()
+      choose('panel')
+    }
     if (ctrlKey || metaKey || altKey || (target as Element).matches('input, select')) return
-    if (key === 'Escape') choose('panel')
     const element = document.querySelector<HTMLElement>(KEYS[key] ?? 'none')
     if (!element) return
     event.preventDefault()

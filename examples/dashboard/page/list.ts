@@ -1,4 +1,6 @@
 import { html, type TemplateResult } from 'lit-html'
+import { guard } from 'lit-html/directives/guard.js'
+import { live } from 'lit-html/directives/live.js'
 import { repeat } from 'lit-html/directives/repeat.js'
 import { redraw } from './choices'
 import { moveByArrows } from './toolbar'
@@ -8,15 +10,24 @@ const ROWS = 200
 
 const rowsOf = new Map<string, number>()
 
+interface ListOptions {
+  /** The text for an empty list. */
+  none: string
+  /** What selects and orders the items. When it changes, the list scrolls to its top. */
+  selection: unknown[]
+  /** The index of an item that must have a row, however far down it is. */
+  reach?: number
+}
+
 /** A list of `<details>`. A click or Enter opens one, and the arrow keys move among them. */
 export function list<T>(
   name: string,
   items: readonly T[],
   key: (item: T) => string | number,
   row: (item: T, index: number) => TemplateResult,
-  none: string,
+  { none, selection, reach = 0 }: ListOptions,
 ): TemplateResult {
-  const rows = rowsOf.get(name) ?? ROWS
+  const rows = Math.max(rowsOf.get(name) ?? ROWS, reach + 1)
   const grow = ({ currentTarget }: Event & { currentTarget: HTMLElement }) => {
     const { scrollTop, clientHeight, scrollHeight } = currentTarget
     if (items.length <= rows || scrollTop + clientHeight < scrollHeight - 500) return
@@ -28,6 +39,7 @@ export function list<T>(
     role="group"
     aria-label="List of ${name}, move with the arrow keys"
     tabindex="0"
+    .scrollTop=${guard(selection, () => live(0))}
     @scroll=${grow}
     @keydown=${moveByArrows}
     @click=${keepSelection}

@@ -24,7 +24,7 @@ export function log(view: View): TemplateResult {
       filterField('log', 'Filter the log'),
     )}
     ${activeFilters(['log'], shown.length, ofLevel.length)}
-    ${list('log', shown, ({ id }) => id, row, 'No lines.')}
+    ${list('log', shown, ({ id }) => id, row, { none: 'No lines.', selection: ['level', 'log'].map(choice) })}
   </section>`
 }
 

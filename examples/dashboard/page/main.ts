@@ -53,7 +53,11 @@ async function follow(): Promise<void> {
       if (response.ok) {
         update((await response.json()) as Update)
         problem = undefined
-      } else problem = `The server of the dashboard refuses this page (${response.status}).`
+      } else {
+        // A proxy answers with 502, 503 or 504 while the server is down.
+        const failure = response.status >= 500 ? 'does not answer' : 'refuses this page'
+        problem = `The server of the dashboard ${failure} (${response.status}).`
+      }
     } catch {
       // It is asked again.
     }

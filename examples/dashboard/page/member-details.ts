@@ -1,7 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
 import { gossipAddress, type ShownMember } from '../state'
 import { memberActions } from './member-actions'
-import { minuteOf, timeOf, visible } from './text'
+import { changeText, minuteOf, timeOf } from './text'
 import type { View } from './view'
 
 /** How many events of a member are listed. */
@@ -17,8 +17,7 @@ export function memberDetails(member: ShownMember, { events, allow }: View): Tem
     ${own
       .slice(0, EVENTS)
       .map(
-        ({ at, type, change = '' }) =>
-          html`<p><time>${timeOf(at)}</time> ${type} <bdi>${visible(change)}</bdi></p>`,
+        ({ at, type, change = '' }) => html`<p><time>${timeOf(at)}</time> ${type} ${changeText(change)}</p>`,
       )}
     ${memberActions(member, allow)}
   </div>`

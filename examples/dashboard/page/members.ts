@@ -1,7 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
 import { gossipAddress, type MemberStatus, type ShownMember } from '../state'
 import { outcome } from './act'
-import { activeFilters, choice, choose, chosen, filterField, hasWords, wordsOf } from './choices'
+import { activeFilters, choice, choose, chosen, filterField, hasWords } from './choices'
 import { list } from './list'
 import { dismissButton } from './member-actions'
 import { memberDetails, sinceText } from './member-details'
@@ -9,6 +9,7 @@ import { heading } from './panel'
 import { tagCounts, tagsOf } from './tags'
 import { millisecondsOf, naturally, visible } from './text'
 import { toolbar } from './toolbar'
+import { tagsAndWords } from './typed-tags'
 import type { View } from './view'
 
 /** In the order in which an operator wants to see them. */
@@ -29,6 +30,9 @@ const COLUMNS: Readonly<Record<string, Column>> = {
 }
 
 const DAY = 86_400_000 // ms
+
+/** The member that was open in the address of the page, until the list has scrolled to it. */
+let linked = choice('open')
 
 export function members(view: View): TemplateResult {
   const { members, events, now } = view
@@ -64,7 +68,11 @@ export function members(view: View): TemplateResult {
       shown,
       ({ name }) => name,
       (member) => row(member, failures.get(member.name) ?? 0, view),
-      members.length > 0 ? 'No member matches the filters.' : 'No members yet.',
+      {
+        none: members.length > 0 ? 'No member matches the filters.' : 'No members yet.',
+        selection: ['status', 'tag', 'members', 'sort'].flatMap(chosen),
+        reach: shown.findIndex(({ name }) => name === choice('open')),
+      },
     )}
   </section>`
 }
@@ -72,9 +80,8 @@ export function members(view: View): TemplateResult {
 /** `role=web` means exactly this value, as in a query. Any other word can be a part of the name, address or tags. */
 function filtered(members: readonly ShownMember[]): ShownMember[] {
   const status = choice('status')
-  const isTag = (word: string) => /^[^=]+=./.test(word)
-  const tags = [...chosen('tag'), ...wordsOf('members').filter(isTag)]
-  const words = wordsOf('members').filter((word) => !isTag(word))
+  const [typed, words] = tagsAndWords(choice('members'), members)
+  const tags = [...chosen('tag'), ...typed]
   return members.filter(
     (member) =>
       (status === '' || member.status === status) &&
@@ -102,6 +109,8 @@ function row(member: ShownMember, failures: number, view: View): TemplateResult 
   const toggled = ({ currentTarget }: Event & { currentTarget: HTMLDetailsElement }) => {
     if (currentTarget.open) choose('open', name)
     else if (choice('open') === name) choose('open', '')
+    if (name === linked) currentTarget.scrollIntoView({ block: 'nearest' })
+    linked = ''
   }
   return html`<details class="member" data-status=${status} .open=${open} @toggle=${toggled}>
     <summary tabindex="-1">

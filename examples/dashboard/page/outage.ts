@@ -29,5 +29,6 @@ export function outage(down: readonly ShownMember[], members: readonly ShownMemb
     place &&
     html`, ${place.count === down.length ? 'all' : `${numberOf(place.count)} of them`} in
       <b>${visible(`${place.tag} ${place.value}`)}</b>`
-  return html`<span class="where">of ${numberOf(members.length)}${where}</span>`
+  const total = members.filter(({ status }) => status !== 'left').length
+  return html`<span class="where">of ${numberOf(total)}${where}</span>`
 }

@@ -1,13 +1,10 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
 import type { SentQuery } from '../state'
-import { fold, foldedNames, isOpen, NAMES_SHOWN, trackOpen } from './fold'
+import { foldedNames, isOpen, NAMES_SHOWN, trackOpen } from './fold'
 import { countOf, naturally, numberOf, payloadText, timeOf, visible } from './text'
 
-/** If there are more different answers than this, the rarer ones are folded. */
-const ANSWERS_SHOWN = 20
-
-/** What was asked, what the nodes have answered, and who has not. The newest query is open. */
-export function queryResult(query: SentQuery, isNewest: boolean, now: number): TemplateResult {
+/** What was asked, who has not answered, and what the others have. */
+export function queryResult(query: SentQuery, now: number): TemplateResult {
   const { id, at, deadline, name, payload, nodes, tags, asked, responses, problem } = query
   const responded = new Set(responses.map(({ from }) => from))
   const missing = asked.filter((node) => !responded.has(node))
@@ -16,7 +13,7 @@ export function queryResult(query: SentQuery, isNewest: boolean, now: number): T
   const progress = `${numberOf(asked.length - missing.length)} of ${numberOf(asked.length)} responded`
   const filters = [...tags, ...(nodes.length > NAMES_SHOWN ? [countOf(nodes.length, 'named node')] : nodes)]
   const key = `query ${id}`
-  return html`<details class="query" ?open=${isNewest} @toggle=${trackOpen(key)}>
+  return html`<details class="query" .open=${isOpen(key)} @toggle=${trackOpen(key)}>
     <summary tabindex="-1">
       <time>${timeOf(at)}</time>
       <span class="text">
@@ -26,9 +23,10 @@ export function queryResult(query: SentQuery, isNewest: boolean, now: number): T
       <span class="progress">
         ${asked.length === 0 ? 'No alive member matches' : progress}${done ? '' : `, ${Math.ceil(left)} s left`}
       </span>
+      <span class="link">${isOpen(key) ? 'hide' : 'show'}</span>
     </summary>
     ${problem === undefined ? nothing : html`<p class="error">${visible(problem)}</p>`}
-    ${isOpen(key) ? [answers(query), silentNodes(query, missing, done)] : nothing}
+    ${isOpen(key) ? [silentNodes(query, missing, done), answers(query)] : nothing}
   </details>`
 }
 
@@ -45,7 +43,7 @@ function silentNodes({ id, acks, notAlive }: SentQuery, missing: readonly string
   )
 }
 
-/** One line for each different answer, the most common first. */
+/** One line for each different answer, the most common first. None is folded, so the browser's search finds all. */
 function answers({ id, responses }: SentQuery): unknown {
   const byText = new Map<string, string[]>()
   for (const { from, payload } of responses) {
@@ -55,11 +53,7 @@ function answers({ id, responses }: SentQuery): unknown {
     byText.get(text)?.push(from)
   }
   const groups = [...byText].sort(([a, ofA], [b, ofB]) => ofB.length - ofA.length || naturally(a, b))
-  const lines = (some: typeof groups) =>
-    some.map(([text, names]) => line('payload', text || '(empty)', names, `${id}=${text}`))
-  const others = groups.slice(ANSWERS_SHOWN)
-  return html`${lines(groups.slice(0, ANSWERS_SHOWN))}
-  ${others.length > 0 ? fold(String(id), countOf(others.length, 'other answer'), () => lines(others)) : nothing}`
+  return groups.map(([text, names]) => line('payload', text || '(empty)', names, `${id}=${text}`))
 }
 
 const line = (kind: string, text: string, names: readonly string[], key: string): TemplateResult =>

@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit-html'
 import type { ShownMember } from '../state'
-import { toggle } from './choices'
+import { choice, toggle } from './choices'
 import { naturally, numberOf, visible } from './text'
 import { toolbar } from './toolbar'
 
@@ -23,13 +23,17 @@ export function countTags(members: readonly ShownMember[]): Map<string, Map<stri
   return tags
 }
 
-/** How many of the shown members have each value of a tag, such as each version during a deploy. A click filters. */
+/**
+ * How many of the shown members have each value of a tag, such as each version during a deploy. A click filters.
+ * Members that have left count only if the user has chosen them, or else a finished rollout would look half done.
+ */
 export function tagCounts(shown: readonly ShownMember[], all: readonly ShownMember[]): TemplateResult {
   const ofAll = countTags(all)
   /** A tag groups the members if some of them have the same value, but not all. */
   const isGrouping = (name: string) =>
     [...(ofAll.get(name)?.values() ?? [])].some((count) => count > 1 && count < all.length)
-  const groups = [...countTags(shown)]
+  const counted = shown.filter(({ status }) => status !== 'left' || choice('status') === 'left')
+  const groups = [...countTags(counted)]
     .filter(([name, counts]) => counts.size <= MOST_VALUES && isGrouping(name))
     .sort(([a, ofA], [b, ofB]) => ofA.size - ofB.size || naturally(a, b))
   return toolbar(
@@ -45,7 +49,7 @@ export function tagCounts(shown: readonly ShownMember[], all: readonly ShownMemb
               toggle(
                 'tag',
                 `${name}=${value}`,
-                html`${visible(value)} <small>${numberOf(count)}</small>`,
+                html`<bdi>${visible(value)}</bdi> <small>${numberOf(count)}</small>`,
                 true,
               ),
             )}

@@ -1,3 +1,5 @@
+import { html, type TemplateResult } from 'lit-html'
+import { join } from 'lit-html/directives/join.js'
 import type { ShownPayload } from '../state'
 
 /** Characters that are invisible or change the direction of the text, apart from tabs and line ends. */
@@ -6,6 +8,12 @@ const INVISIBLE = /[^\P{C}\t\n]|[\u2028\u2029]/gu
 /** Text of other nodes, with invisible characters as their numbers. */
 export const visible = (text: string): string =>
   text.replace(INVISIBLE, (character) => `⟨${(character.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}⟩`)
+
+/** As in `version 1.5.0 → 1.6.0`. Each side is isolated, because two right-to-left values would swap places. */
+export function changeText(change: string): TemplateResult {
+  const sides = change.split(' → ').map((side) => html`<bdi dir="ltr">${visible(side)}</bdi>`)
+  return html`<span class="change">${join(sides, ' → ')}</span>`
+}
 
 export const payloadText = (payload: ShownPayload | undefined): string =>
   payload === undefined ? '' : 'text' in payload ? payload.text : `0x${payload.hex}`

@@ -2,7 +2,7 @@ import { type Context, Hono } from 'hono'
 import { HTTPException } from 'hono/http-exception'
 import { catchError, lastValueFrom, type Observable, switchMap } from 'rxjs'
 import { connect, type Connection } from 'serfx'
-import type { QueryRequest } from '../state'
+import { QUERY_ID, type QueryRequest } from '../state'
 import { failureOf } from './action-errors'
 import type { Cluster } from './cluster'
 import { sendQuery } from './query'
@@ -29,8 +29,8 @@ export function actions(cluster: Cluster, authKey: string): Hono {
     return next()
   })
   app.post('/query', async (context) => {
-    await sendQuery(await context.req.json<QueryRequest>(), withAgent, cluster)
-    return context.body(null, 204)
+    const { id } = await sendQuery(await context.req.json<QueryRequest>(), withAgent, cluster)
+    return context.body(null, 204, { [QUERY_ID]: String(id) })
   })
   app.post('/event', async (context) => {
     const { name, payload, coalesce } = await context.req.json<{

@@ -8,8 +8,8 @@ import { shownPayload } from './payload'
 /** Opens a connection for one action. */
 export type WithAgent = <T>(use: (agent: Connection) => Observable<T>) => Observable<T>
 
-/** Resolves when the agent has accepted the query. Its responses become part of the state. */
-export function sendQuery(request: QueryRequest, withAgent: WithAgent, cluster: Cluster): Promise<unknown> {
+/** Resolves with the query when the agent has accepted it. Its responses become part of the state. */
+export function sendQuery(request: QueryRequest, withAgent: WithAgent, cluster: Cluster): Promise<SentQuery> {
   const { name, payload, filterNodes, filterTags = {}, tags = {}, timeout } = request
   const exact = Object.entries(tags).map(([tag, value]) => [tag, exactPattern(value)] as const)
   const options = {

@@ -139,6 +139,18 @@ it.concurrent('says that an action is under way, sends it once, and reports its 
   confirmAll(page)
   await (await filledForm(page, 'Join', { 'Gossip addresses': '10.9.9.9' })).click()
   await outcome(page, 'Joining 10.9.9.9 failed. The agent answered “Failed to join 10.9.9.9: dial tcp')
+  await filledForm(page, 'Query')
+  expect(await page.locator('#actions .outcome').innerText()).toBe('')
+
+  // A proxy answers in place of the server: with an error of its own, or with its login page.
+  for (const [name, answer] of [
+    ['down', { status: 503, json: { message: 'no upstream' } }],
+    ['login', { status: 200, body: 'Please log in' }],
+  ] as const) {
+    await page.route('**/event', (route) => route.fulfill(answer), { times: 1 })
+    await (await filledForm(page, 'Event', { Event: name })).click()
+    await outcome(page, `Sending the event ${name} failed. The server of the dashboard did not confirm it`)
+  }
 })
 
 it.concurrent('forces a member to leave and prunes it, unless it has come back meanwhile', async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import type { Page } from 'playwright-core'
+import type { Locator, Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
 import { ACTIONS } from '../../../examples/dashboard/state'
 import { until } from '../../support/time/until'
@@ -72,6 +72,51 @@ it.concurrent('filters, sorts and opens members, also by keyboard and in a link'
   const light = await colour()
   await page.getByLabel('Theme').selectOption('Dark')
   expect(await colour()).not.toBe(light)
+})
+
+it.concurrent('the filter and the query form agree on values with spaces and commas', async () => {
+  await using agent = await TestAgent.start({
+    name: API,
+    members: [
+      { name: WEB_1, tags: { team: 'data platform', labels: 'a=1,b=2' } },
+      { name: WEB_2, tags: { team: 'data platform', role: 'web' } },
+      { name: DB, tags: { team: 'data', role: 'platform' } },
+    ],
+  })
+  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['query'] })
+  await using page = await open(dashboard.url)
+  await member(page, DB).waitFor()
+  const filtered = async (text: string) => {
+    await page.getByLabel('Filter the members').fill(text)
+    return names(page)
+  }
+  for (const [Tags, expected] of [
+    ['team=data platform', [WEB_1, WEB_2]],
+    ['team=data', [DB]],
+    [' team = data platform, role=web, ', [WEB_2]],
+  ] as const) {
+    expect(await filtered(Tags)).toEqual(expected)
+    expect(await (await filledForm(page, 'Query', { Tags })).innerText()).toContain(
+      `Ask ${expected.length} node`,
+    )
+  }
+  expect(await filtered('prod team=data platform us-east')).toEqual([WEB_2])
+  expect(await filtered('labels=a=1,b=2')).toEqual([WEB_1])
+  expect(await filtered('team=dat')).toEqual([])
+})
+
+it.concurrent('right-to-left values keep their place before a count, and around an arrow', async () => {
+  const [before, after] = ['אלף', 'בית']
+  const members = [WEB_1, WEB_2].map((name) => ({ name, tags: { team: before } }))
+  await using agent = await TestAgent.start({ name: API, members })
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  const left = async (locator: Locator) => (await locator.boundingBox())?.x ?? NaN
+  const button = page.locator(`[data-value="team=${before}"]`)
+  expect(await left(button.getByText(before))).toBeLessThan(await left(button.getByText('2')))
+  agent.update(WEB_1, { team: after })
+  const update = event(page, `team ${before} → ${after}`)
+  expect(await left(update.getByText(before))).toBeLessThan(await left(update.getByText(after)))
 })
 
 it.concurrent('a few presses of Tab lead from one part of the page to the next', async () => {
@@ -184,8 +229,10 @@ it.concurrent('while the agent or the server is down, no figure claims to be cur
   await connected.waitFor()
 
   // As a proxy answers while the server is down.
-  await page.route('**/state?*', (route) => route.fulfill({ status: 502, json: {} }))
-  await page.getByText('The server of the dashboard refuses this page (502)').waitFor()
+  await page.route('**/state?*', (route) => route.fulfill({ status: 503, json: {} }))
+  await page.getByText('The server of the dashboard does not answer (503)').waitFor()
+  await page.route('**/state?*', (route) => route.fulfill({ status: 403, json: {} }))
+  await page.getByText('The server of the dashboard refuses this page (403)').waitFor()
   await page.unroute('**/state?*')
   await connected.waitFor()
   await dashboard.close()

@@ -45,11 +45,11 @@ it.concurrent(
   },
 )
 
-it.concurrent('groups equal answers, names the rare ones, and folds the others', async () => {
+it.concurrent('groups equal answers, names the rare ones, and folds none', async () => {
   const [old, silent, failed] = ['0001', '0002', '0003'].map((number) => `prod-eu-west-1-web-${number}`)
   await using agent = await startFleet(200)
   agent.onQuery('version', ({ node }) => (node === silent ? undefined : node === old ? '1.3.9' : '1.4.0\n'))
-  agent.onQuery('hostname', ({ node }) => node)
+  agent.onQuery('hostname', ({ node }) => (node === old ? 'usage: ERROR: disk full' : node))
   agent.fail(failed ?? '')
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ['query'] })
   await using page = await open(dashboard.url)
@@ -67,10 +67,10 @@ it.concurrent('groups equal answers, names the rare ones, and folds the others',
   await result.getByText(/54 of 55 responded, \d+ s left/).waitFor()
   await result.getByText('version --short to role=web').waitFor()
   expect(await lines()).toEqual([
-    '53 × 1.4.0 show 53 nodes',
-    `1 × 1.3.9 ${old}`,
     `1 × pending ${silent}`,
     `1 × not alive ${failed}`,
+    '53 × 1.4.0 show 53 nodes',
+    `1 × 1.3.9 ${old}`,
   ])
   await result.getByRole('button', { name: 'show 53 nodes' }).click()
   expect(await result.locator('.node').count()).toBe(56)
@@ -78,12 +78,94 @@ it.concurrent('groups equal answers, names the rare ones, and folds the others',
   await (await filledForm(page, 'Query', { Nodes: `${silent}`, Seconds: '1' })).click()
   await result.getByText(`1 × received, no response ${silent}`).waitFor()
   await (await filledForm(page, 'Query', { Query: 'hostname', Nodes: '', Seconds: '600' })).click()
-  await result.getByRole('button', { name: 'show 35 other answers' }).click()
+  await result.getByText('55 of 55 responded').waitFor()
   expect(await lines()).toHaveLength(56)
+  // The browser's own search finds the last answer.
+  expect((await lines()).at(-1)).toContain('disk full')
+  expect(await page.evaluate('find("disk full", false, false, true)')).toBe(true)
 
   // The form does not send such a query, but the last of its nodes can fail just before it arrives.
   await post(`${dashboard.url}query`, { name: 'version', payload: '', filterNodes: [failed], timeout: 1_000 })
-  await result.getByText('No alive member matches').waitFor()
+  await page.locator('.query').getByText('No alive member matches').waitFor()
+})
+
+it.concurrent('a query opens only in the tab that has sent it, and can be closed', async () => {
+  await using agent = await startFleet(40)
+  agent.onQuery('hostname', ({ node }) => node)
+  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['query', 'event'] })
+  await using mine = await open(dashboard.url, LAPTOP)
+  await using theirs = await open(dashboard.url, LAPTOP)
+  const ask = async (page: Page, Payload: string) => {
+    await (await filledForm(page, 'Query', { Query: 'hostname', Payload })).click()
+    await page.locator('.query[open]', { hasText: Payload }).getByText('40 of 40 responded').waitFor()
+  }
+  const opened = (page: Page) => page.locator('.query[open] summary .payload').allInnerTexts()
+  const height = async (page: Page) => (await page.locator('#members').boundingBox())?.height ?? NaN
+  await member(theirs, API).waitFor()
+  const fullHeight = await height(theirs)
+
+  for (const payload of ['first', 'second', 'third', 'fourth', 'fifth']) await ask(mine, payload)
+  await theirs.locator('.query').nth(4).waitFor()
+  expect([await opened(mine), await opened(theirs)]).toEqual([['fifth'], []])
+  expect(fullHeight - (await height(theirs))).toBeLessThan(70)
+  await ask(theirs, 'sixth')
+  await mine.locator('.query').nth(5).waitFor()
+  expect([await opened(mine), await opened(theirs)]).toEqual([['fifth'], ['sixth']])
+
+  const heightWhileOpen = await height(mine)
+  await mine.locator('.query[open] summary').getByText('hide').click()
+  await mine.locator('.answer').first().waitFor({ state: 'detached' })
+  for (const action of ['Event', 'Query']) await filledForm(mine, action)
+  expect(await opened(mine)).toEqual([])
+  expect(await height(mine)).toBeGreaterThan(heightWhileOpen)
+})
+
+it.concurrent('members that have left are counted only when they are chosen', async () => {
+  const members = fleet(24).map((member, index) =>
+    index < 12
+      ? { ...member, tags: { ...member.tags, version: '1.5.0' } }
+      : { ...member, status: 'left' as const },
+  )
+  await using agent = await TestAgent.start({ name: API, tags: members[0]?.tags, members })
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  const versions = () => page.locator('.tag-counts [data-value^="version="]').allInnerTexts()
+  await member(page, API).waitFor()
+  expect(await versions()).toEqual(['1.5.0 12'])
+  await page.getByRole('button', { name: 'Left 12' }).click()
+  expect(await versions()).toEqual(['1.4.0 12'])
+  for (const { name, tags } of members.slice(0, 12)) if (tags.zone === 'eu-west-1b') agent.fail(name)
+  await page.getByText('of 12, all in zone eu-west-1b').waitFor()
+})
+
+it.concurrent('a link scrolls to its member, and a filter or a new order scrolls to the top', async () => {
+  await using agent = await startFleet(300)
+  const last = 'prod-us-east-1-worker-0013'
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(`${dashboard.url}?open=${last}`, LAPTOP)
+  const scrolled = (panel: string) => `document.querySelector('#${panel} .list').scrollTop`
+  await member(page, last).getByText('protocol').waitFor()
+  expect((await names(page)).indexOf(last)).toBeGreaterThan(200)
+  expect((await member(page, last).boundingBox())?.y).toBeLessThan(LAPTOP.height)
+
+  for (let count = 0; count < 50; count++) agent.userEvent('deploy', String(count), { coalesce: false })
+  for (let count = 0; count < 50; count++) agent.log(`agent: deploy ${count}`, 'warn')
+  await event(page, 'deploy').nth(49).waitFor()
+  await page.locator('.line', { hasText: 'deploy 49' }).waitFor()
+  // The updates of the page have not moved the list.
+  expect(await page.evaluate(scrolled('members'))).toBeGreaterThan(0)
+  for (const [panel, change] of [
+    ['members', () => page.getByLabel('Filter the members').fill('prod')],
+    ['members', () => page.locator('[data-value="zone=us-east-1a"]').click()],
+    ['members', () => page.getByRole('button', { name: 'Alive' }).click()],
+    ['members', () => page.getByRole('button', { name: 'Name' }).click()],
+    ['events', () => page.getByLabel('Filter the events').fill('deploy')],
+    ['log', () => page.getByLabel('Lowest level of the log').selectOption('warn')],
+  ] as const) {
+    expect(await page.evaluate(`${scrolled(panel)} = 300, ${scrolled(panel)}`)).toBe(300)
+    await change()
+    expect(await page.evaluate(scrolled(panel))).toBe(0)
+  }
 })
 
 it.concurrent('an outage among 2,000 members shows its size and its zone', async () => {
@@ -136,4 +218,10 @@ it.concurrent('a panel can fill the window', async () => {
   expect((await page.locator('#log').boundingBox())?.width).toBeGreaterThan(1_300)
   await page.keyboard.press('Escape')
   expect(await panels()).toEqual(['Members', 'Actions', 'Events', 'Log'])
+
+  await page.getByLabel('Expand Members').click()
+  await page.getByLabel('Filter the members').fill('web')
+  await page.keyboard.press('Escape')
+  expect(await panels()).toHaveLength(4)
+  expect(await page.getByLabel('Filter the members').inputValue()).toBe('web')
 })
