@@ -1,5 +1,5 @@
-import { execFileSync, spawn } from 'node:child_process'
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { TestAgent } from 'serfx/testing'
@@ -7,6 +7,14 @@ import { freePort } from '../support/agents/free-port'
 import { until } from '../support/time/until'
 
 const ROOT = resolve(__dirname, '../..')
+
+it("the README's command installs the build tools first, and stops if packing fails", () => {
+  const readme = readFileSync(join(ROOT, 'examples/dashboard/README.md'), 'utf8')
+  const [command = ''] = /^.*npm install --global.*$/m.exec(readme) ?? []
+  const npm = 'npm() { echo "$1" >&2; [ "$1" != pack ]; }'
+  const result = spawnSync('sh', ['-c', `${npm}; ${command}`], { encoding: 'utf8' })
+  expect(result).toMatchObject({ status: 1, stderr: 'ci\npack\n' })
+})
 
 it('the package needs no other one, shows an agent or a demo cluster, and ends when it is told to', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'serfx-dashboard-'))
