@@ -29,6 +29,8 @@ export const KEYRING = '/var/lib/serf/keyring.json'
 /** The key in each keyring at the start. */
 export const FIRST_KEY = randomBytes(32).toString('base64')
 
+const agents = new WeakMap<Host, Child>()
+
 /** Starts `size` hosts with an agent each, and waits until each agent lists all members as alive. */
 export async function startCluster(size: number, options: ClusterOptions = {}): Promise<Network> {
   const network = await Network.start(size, options.family)
@@ -54,8 +56,31 @@ export async function startAgent(network: Network, host: Host, config: Config = 
   if (!existsSync(join(host.folder, KEYRING))) host.write(KEYRING, JSON.stringify([FIRST_KEY]))
   host.env['SERF_RPC_AUTH'] = recommended.rpc_auth
   const agent = host.serf('agent', `-config-file=${file}`)
+  agents.set(host, agent)
   await agent.printed('Serf agent running')
   return agent
+}
+
+/** Starts an agent with a key that no other agent has, so that it stays alone. */
+export function startAgentAlone(network: Network, host: Host, config: Config = {}): Promise<Child> {
+  host.write(KEYRING, JSON.stringify([randomBytes(32).toString('base64')]))
+  return startAgent(network, host, config)
+}
+
+/** The agent that was started last on this host. */
+export function agentOf(host: Host): Child {
+  return agents.get(host) ?? assert.fail(`no agent was started on host ${host.number}`)
+}
+
+/** Ends the agent of this host as a crash would. Its programs go on. */
+export async function killAgent(host: Host): Promise<void> {
+  agentOf(host).signal('SIGKILL')
+  await agentOf(host).ended()
+}
+
+/** Waits until the agents of `observers` have logged that `host` has failed. */
+export async function untilFailed(host: Host, ...observers: Host[]): Promise<void> {
+  for (const observer of observers) await agentOf(observer).printed(`EventMemberFailed: ${host.name}`)
 }
 
 /** What `serf members` prints on this host, sorted by name. */

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pages } from '../run/snippets'
+import type { Child, Environment } from './child'
 import type { Host } from './host'
 
 const root = join(__dirname, '../../..')
@@ -18,6 +19,11 @@ const MARKS = {
   'retry-join.mjs': '// retry-join.mjs',
   'prometheus-targets.mjs': '// prometheus-targets.mjs',
   'failed.mjs': '// failed.mjs',
+  'alert.mjs': 'has been down for a minute',
+  'metrics.mjs': 'serf_gaps_total{',
+  'nginx.mjs': '/etc/nginx/web.conf',
+  'owner.mjs': "'daily mail'",
+  'every-node.mjs': '// every-node.mjs',
   'rolling-restart.mjs': '// rolling-restart.mjs',
   'announce.mjs': '// announce.mjs',
   'rotate-key.mjs': '// rotate-key.mjs',
@@ -38,6 +44,16 @@ export function fromManual(name: keyof typeof MARKS): string {
       `${name}: ${found.length} code blocks contain ${MARKS[name]}. Correct the mark in ${__filename}`,
     )
   return code
+}
+
+/** Saves a program of the manual on a host, and starts it with these arguments. */
+export function runFromManual(
+  host: Host,
+  name: keyof typeof MARKS,
+  args: readonly string[],
+  { env = {}, edit = (code) => code }: { env?: Environment; edit?: (code: string) => string } = {},
+): Child {
+  return host.run([process.execPath, host.write(name, edit(fromManual(name))), ...args], env)
 }
 
 /** Moves the absolute paths in a text of the manual into the folder of a host. */
