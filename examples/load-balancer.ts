@@ -6,7 +6,8 @@
 //
 // The port of a server is the member's tag `port`, or else --port. `haproxy -c` checks each configuration before it
 // replaces the old one, so haproxy must be installed. --reload is split at spaces and run without a shell. While no
-// web server is known, or while a restarted agent lists only itself, the file stays as it is.
+// web server is known, or while the agent is down, the file stays as it is. After a restart of the agent, the servers
+// stay for --grace. A server that dies loses the requests that it has already accepted.
 // A program in Node can reach the servers without a load balancer: see http-by-name.ts.
 import { parseArgs } from 'node:util'
 import { createClient, filterMembers, type Member, settle } from 'serfx'

@@ -4,6 +4,10 @@
 //   serf query tasks                       which node has which task
 //
 // Start it beside each agent with the same tasks. Then stop one (Ctrl-C), and the others take over its tasks.
+//
+// This is not a lock. A node gives up its tasks while its agent is down, but an agent that is alone or cut off takes
+// them all, and for some seconds after a change two nodes may have the same task. After a crash the tag stays, and
+// nobody takes over, unless the systemd unit has `ExecStopPost=serf tags -delete role`.
 import { createClient } from 'serfx'
 import { Subject } from 'rxjs'
 import { runService } from './service/run-service'

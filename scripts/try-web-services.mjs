@@ -1,5 +1,7 @@
 // Runs the programs of docs/web-services.md with the newest versions of their frameworks. For each it opens the page of
-// members, lets a member fail, and ends the service while the page is open. It takes some minutes, and needs npm.
+// members, lets a member fail, and ends the service while the page is open and a request is under way. That request
+// then sends an event, and must get 200. It takes some minutes, and needs npm.
+import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -8,6 +10,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { filter, firstValueFrom } from 'rxjs'
 import { TestAgent } from 'serfx/testing'
 
 /**
@@ -15,6 +18,7 @@ import { TestAgent } from 'serfx/testing'
  * @property {string[]} packages
  * @property {string} [type] The `type` of package.json.
  * @property {Record<string, string>} [files] The files that the manual leaves out.
+ * @property {string} [route] Code that adds `/slow` to the manual's program, before its own route.
  * @property {string[]} [build] The arguments of `node` that build the service.
  * @property {string[]} start The arguments of `node` that start it.
  */
@@ -29,12 +33,37 @@ const programs = Array.from(
   ([, framework, code = '']) => ({ framework, code, file: /^\/\/ (\S+)\n/.exec(code)?.[1] ?? 'main.js' }),
 )
 
+/** How long a service may take to end, in ms. Docker kills it after this time. */
+const TIME_TO_END = 10_000
+
+/** The work of `/slow`. Its second event comes well after the service has begun to shut down. */
+const SLOW = `async function slow(client) {
+  const signal = new Promise((resolve) => process.once('SIGTERM', resolve))
+  await client.event('begun').forEach(() => undefined)
+  await signal
+  await new Promise((resolve) => setTimeout(resolve, 500))
+  await client.event('finished').forEach(() => undefined)
+  return 'done'
+}`
+const TYPED_SLOW = `import { Client } from 'serfx'\n${SLOW.replace('(client)', '(client: Client)')}`
+
 const NEST_MAIN = `import 'reflect-metadata'
-import { Module } from '@nestjs/common'
+import { Controller, Get, Module } from '@nestjs/common'
 import { NestFactory } from '@nestjs/core'
 import { SerfModule } from './serf.module.js'
+${TYPED_SLOW}
 
-@Module({ imports: [SerfModule] })
+@Controller()
+class SlowController {
+  constructor(private readonly client: Client) {}
+
+  @Get('slow')
+  get() {
+    return slow(this.client)
+  }
+}
+
+@Module({ imports: [SerfModule], controllers: [SlowController] })
 class App {}
 
 const app = await NestFactory.create(App, { logger: ['error'] })
@@ -45,11 +74,25 @@ const NEST_FLAGS =
   '--module nodenext --target es2022 --strict --types node --experimentalDecorators --emitDecoratorMetadata'
 const NEST = ['@nestjs/common', '@nestjs/core', '@nestjs/platform-express', 'reflect-metadata']
 const NEXT_LAYOUT = `export default ({ children }: { children: React.ReactNode }) => <html><body>{children}</body></html>`
+const NEXT_SLOW = `import { client } from '../../serf'
+${TYPED_SLOW}
+export const dynamic = 'force-dynamic'
+export const GET = async () => new Response(await slow(client))`
 
 /** @type {Record<string, Framework>} */
 const FRAMEWORKS = {
-  express: { packages: ['express'], type: 'module', start: ['main.js'] },
-  fastify: { packages: ['fastify'], type: 'module', start: ['main.js'] },
+  express: {
+    packages: ['express'],
+    type: 'module',
+    route: `${SLOW}\napp.get('/slow', async (request, response) => response.send(await slow(client)))`,
+    start: ['main.js'],
+  },
+  fastify: {
+    packages: ['fastify'],
+    type: 'module',
+    route: `${SLOW}\napp.get('/slow', () => slow(client))`,
+    start: ['main.js'],
+  },
   '@nestjs/common': {
     packages: [...NEST, 'typescript@5'],
     type: 'module',
@@ -59,7 +102,7 @@ const FRAMEWORKS = {
   },
   next: {
     packages: ['next', 'react', 'react-dom', 'typescript@5', '@types/react'],
-    files: { 'app/layout.tsx': NEXT_LAYOUT },
+    files: { 'app/layout.tsx': NEXT_LAYOUT, 'app/slow/route.ts': NEXT_SLOW },
     build: ['node_modules/next/dist/bin/next', 'build'],
     start: ['node_modules/next/dist/bin/next', 'start', '--hostname', '127.0.0.1'],
   },
@@ -70,12 +113,12 @@ const FRAMEWORKS = {
  * @param {string} name
  * @param {Framework} framework
  */
-async function createProject(name, { packages, type, files = {}, build }) {
+async function createProject(name, { packages, type, files = {}, route = '', build }) {
   const folder = join(work, name.replace('/', '-'))
   /** @type {Record<string, string>} */
   const all = { ...files, 'package.json': JSON.stringify({ private: true, type }) }
   for (const { framework, file, code } of programs)
-    if (framework === name || file === 'serf.js') all[file] = code
+    if (framework === name || file === 'serf.js') all[file] = code.replace(/^(?=app\.get)/m, `${route}\n`)
   for (const [file, text] of Object.entries(all)) {
     mkdirSync(dirname(join(folder, file)), { recursive: true })
     writeFileSync(join(folder, file), text)
@@ -123,33 +166,48 @@ async function tryOut(name, framework) {
   const address = { PORT: String(port), SERF_RPC_ADDR: `${agent.host}:${agent.port}`, SERF_RPC_AUTH: '' }
   const service = spawn(process.execPath, framework.start, {
     cwd: folder,
-    env: { ...process.env, ...address, HOST: '127.0.0.1', NEXT_MANUAL_SIG_HANDLE: 'true' },
+    env: { ...process.env, ...address, HOST: '127.0.0.1' },
     stdio: ['ignore', 'ignore', 'inherit'],
     signal: AbortSignal.timeout(60_000),
   })
   const ended = once(service, 'exit')
-  const { body } = await openPage(`http://127.0.0.1:${port}/members`)
-  let showedFailure = false
   try {
+    const { body } = await openPage(`http://127.0.0.1:${port}/members`)
+    const begun = firstValueFrom(agent.requests$.pipe(filter(({ command }) => command === 'event')))
+    const slow = fetch(`http://127.0.0.1:${port}/slow`).then(({ status }) => status, String)
+    await Promise.race([begun, slow])
+    let stoppedAt = 0
     for await (const bytes of body ?? []) {
       const text = Buffer.from(bytes).toString()
-      if (text.includes('"alive"') && !showedFailure) agent.fail('web-2')
-      if (!text.includes('"failed"')) continue
-      showedFailure = true
-      service.kill('SIGTERM')
+      if (stoppedAt > 0) continue
+      if (!text.includes('"failed"')) agent.fail('web-2')
+      else {
+        stoppedAt = Date.now()
+        service.kill('SIGTERM')
+      }
     }
-  } catch (error) {
-    // Next.js cuts the connection when it stops.
-    if (!showedFailure) throw error
+    assert.ok(stoppedAt > 0, 'the page ended before it showed the failure')
+    assert.equal(await slow, 200, `the request under way got ${await slow}`)
+    const [status, signal] = await ended
+    // NestJS and Next.js report the signal that has stopped them.
+    assert.ok([0, 143, 'SIGTERM'].includes(status ?? signal), `it ended with ${status ?? signal}`)
+    assert.ok(Date.now() - stoppedAt < TIME_TO_END, `it took ${Date.now() - stoppedAt} ms to end`)
+  } finally {
+    service.kill('SIGKILL')
+    await agent.stop()
   }
-  await ended
-  await agent.stop()
-  if (!showedFailure) throw new Error(`${name}: the page ended before it showed the failure`)
-  console.log(`ok      ${name}`)
 }
 
 try {
-  for (const [name, framework] of Object.entries(FRAMEWORKS)) await tryOut(name, framework)
+  for (const [name, framework] of Object.entries(FRAMEWORKS)) {
+    try {
+      await tryOut(name, framework)
+      console.log(`ok      ${name}`)
+    } catch (error) {
+      console.log(`FAILED  ${name}: ${String(error)}`)
+      process.exitCode = 1
+    }
+  }
 } finally {
   rmSync(work, { recursive: true, force: true })
 }

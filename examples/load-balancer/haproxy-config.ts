@@ -3,11 +3,15 @@ import type { Server } from './servers'
 const addressOf = ({ address, port }: Server) =>
   address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
 
-/** The text of the configuration. `check` lets HAProxy itself notice a server that does not answer. */
+/**
+ * The text of the configuration. `check` lets HAProxy itself notice a dead server, which takes some seconds. Until
+ * then, `redispatch 1` sends a request to another server as soon as one connection has failed.
+ */
 export const haproxyConfig = (listen: string, servers: readonly Server[]): string => `\
 # Written by serfx's example load-balancer.ts. Changes made here are lost.
 defaults
   mode http
+  option redispatch 1
   timeout connect 5s
   timeout client 30s
   timeout server 30s

@@ -2,13 +2,13 @@ import {
   combineLatest,
   concat,
   distinctUntilChanged,
-  EMPTY,
   finalize,
   first,
   ignoreElements,
   map,
   merge,
   type Observable,
+  of,
   shareReplay,
   switchMap,
 } from 'rxjs'
@@ -43,11 +43,14 @@ export function runService(client: Client, options: ServiceOptions): Observable<
     .membership()
     .pipe(filterMembers({ status: 'alive', tags: { role } }), settle(debounce, 10 * debounce))
 
-  // An agent can have another name after a restart, for example in a new pod.
-  const self$ = client.status$.pipe(switchMap((status) => (status === 'ready' ? client.self() : EMPTY)))
+  // While the agent is down, the other nodes take over, so this one has no tasks. The agent can come back under another
+  // name, for example in a new pod.
+  const self$ = client.status$.pipe(
+    switchMap((status) => (status === 'ready' ? client.self() : of(undefined))),
+  )
 
   const own$ = combineLatest([self$, nodes$]).pipe(
-    map(([{ name }, nodes]) => tasks.filter((task) => ownerOf(nodes, task)?.name === name)),
+    map(([self, nodes]) => (self ? tasks.filter((task) => ownerOf(nodes, task)?.name === self.name) : [])),
     distinctUntilChanged((before, now) => before.join() === now.join()),
     shareReplay({ bufferSize: 1, refCount: true }),
   )

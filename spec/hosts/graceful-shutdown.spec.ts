@@ -1,7 +1,7 @@
 import { serfMembers, startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Family, Host } from '../support/hosts/host'
-import { fromManual } from '../support/hosts/manual'
+import { fromManual, replaced } from '../support/hosts/manual'
 
 jest.setTimeout(SPEC_TIMEOUT)
 
@@ -34,19 +34,19 @@ const BY_LIST = caller(
 )
 
 const byLookup = (options: string): string =>
-  caller('const { lookup } = createClient()', `'http://api.role.serf:8080/', { lookup, ${options} }`)
+  caller('const { lookup } = createClient()', `'http://web.role.serf:8080/', { lookup, ${options} }`)
 
 /** Waits until the agent of `observer` lists the service of `host`. */
 const registered = (observer: Host, host: Host): Promise<void> =>
   eventually(async () => {
     const member = (await serfMembers(observer)).find(({ name }) => name === host.name)
-    expect(member?.tags).toEqual({ role: 'api', port: '8080' })
+    expect(member?.tags).toEqual({ role: 'web', port: '8080' })
   })
 
 it.concurrent.each<Family>([4, 6])(
   'graceful shutdown loses no request from another host, with IPv%i',
   async (family) => {
-    await using network = await startCluster(3, { family })
+    await using network = await startCluster(3, { family, config: () => ({ tags: {} }) })
     const [stopping, staying, calling] = [network.host(1), network.host(2), network.host(3)]
     const service = stopping.node(fromManual('graceful-shutdown.mjs'))
     await registered(calling, stopping)
@@ -77,3 +77,25 @@ it.concurrent.each<Family>([4, 6])(
     }
   },
 )
+
+/** Answers a request only when the server has stopped listening, and after it has sent an event. */
+const SLOW_ANSWER = `
+  console.log('under way')
+  const waiting = setInterval(() => {
+    if (server.listening) return
+    clearInterval(waiting)
+    client.event('order').subscribe({ next: () => response.end(), error: () => response.writeHead(500).end() })
+  }, 500)`
+
+it.concurrent('a request that is under way when the server closes can still send an event', async () => {
+  await using network = await startCluster(2)
+  const [serving, calling] = [network.host(1), network.host(2)]
+  const code = replaced(fromManual('graceful-shutdown.mjs'), "response.end('hello\\n')", SLOW_ANSWER)
+  const service = serving.node(replaced(code, 'timer(10_000)', 'timer(0)'))
+  await registered(calling, serving)
+  const request = calling.node(`console.log((await fetch('http://${serving.urlHost}:8080/')).status)`)
+  await service.printed('under way')
+  service.signal('SIGTERM')
+  expect(await request.succeeded()).toEqual(['200'])
+  await service.succeeded()
+})
