@@ -116,11 +116,12 @@ it('every-node.mjs never restarts a job twice, and ends with status 1 if an answ
   await using agent = await TestAgent.start({ name: 'web-1' })
   const words: string[] = []
   agent.onQuery('backup', ({ text }) => void words.push(text))
-  expect(await start(agent, save('every-node.mjs')).ended).toMatchObject({
+  const impatient = save('every-node.mjs', (code) => replaced(code, '15_000', '300'))
+  expect(await start(agent, impatient, 'restart', '1').ended).toMatchObject({
     status: 1,
-    stdout: 'web-1 NO ANSWER\n',
+    stdout: 'web-1 NO ANSWER\n0 of 1 have answered\n',
   })
-  await start(agent, 'every-node.mjs', 'check').ended
+  await start(agent, impatient, 'check', '1').ended
   expect(words).toEqual(['restart', 'check', 'check', 'check'])
 })
 

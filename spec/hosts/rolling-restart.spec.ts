@@ -1,8 +1,8 @@
-import { PATH } from '../support/hosts/child'
-import { type Config, startCluster } from '../support/hosts/cluster'
-import { SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { type Child, PATH } from '../support/hosts/child'
+import { type Config, startCluster, untilFailed } from '../support/hosts/cluster'
+import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
-import { fromManual, replaced } from '../support/hosts/manual'
+import { fromManual, replaced, runFromManual, withPathsOf } from '../support/hosts/manual'
 import type { Network } from '../support/hosts/network'
 
 jest.setTimeout(SPEC_TIMEOUT)
@@ -17,30 +17,34 @@ const startWebHosts = (size: number): Promise<Network> =>
   startCluster(size, {
     config: (host) => {
       host.write('restarts', '')
+      host.write('/var/log/.keep', '')
       setSystemctl(host, NOTE_RESTART)
       host.env['PATH'] = `${host.folder}/bin:${PATH}`
-      return JSON.parse(fromManual('restart-handler.json')) as Config
+      return JSON.parse(withPathsOf(host, fromManual('restart-handler.json'))) as Config
     },
   })
 
 const restartsOf = (host: Host): number => host.read('restarts').split('restart api\n').length - 1
 
-/** The recipe, with less time to wait for an answer that does not come. */
-const impatient = (): string => replaced(fromManual('rolling-restart.mjs'), '60_000', '8_000')
+const roll = (host: Host, nodes: number, edit = (code: string) => code): Child =>
+  runFromManual(host, 'rolling-restart.mjs', [String(nodes)], { edit })
+
+/** Leaves less time to wait for an answer that does not come. */
+const impatient = (code: string): string => replaced(code, '60_000', '8_000')
 
 it.concurrent('a rolling restart reaches every node although 5 % of all packets are lost', async () => {
   await using network = await startWebHosts(10)
   await network.losePackets(5)
   const restarted = network.hosts.map(({ name }) => `${name} restarted`)
   for (const host of network.hosts.slice(0, 3))
-    expect((await host.node(impatient()).succeeded()).sort()).toEqual(['10 nodes', ...restarted])
+    expect((await roll(host, 10, impatient).succeeded()).sort()).toEqual(restarted)
   expect(network.hosts.filter((host) => restartsOf(host) < 3)).toEqual([])
 })
 
 it.concurrent('a rolling restart does not restart a node again whose direct answer is lost', async () => {
   await using network = await startWebHosts(4)
   await network.host(1).losePackets(100, network.host(4))
-  await network.host(1).node(fromManual('rolling-restart.mjs')).succeeded()
+  await roll(network.host(1), 4).succeeded()
   expect(network.hosts.map(restartsOf)).toEqual([1, 1, 1, 1])
 })
 
@@ -51,7 +55,7 @@ it.concurrent(
     const [here, silent] = [network.host(1), network.host(2)]
     // The agent sends no answer for a script that a signal has ended.
     setSystemctl(silent, `${NOTE_RESTART}; kill $PPID`)
-    const program = here.node(impatient())
+    const program = roll(here, 2, impatient)
     expect(await program.ended()).toBe(1)
     expect(program.stderr).toMatch(new RegExp(`^stopped.*${silent.name}.*\n$`))
     expect(restartsOf(silent)).toBe(2)
@@ -65,13 +69,39 @@ it.concurrent(
     const here = network.host(1)
     for (const host of network.hosts)
       setSystemctl(host, `${NOTE_RESTART}; echo Job for api.service failed. >&2; exit 1`)
-    const failing = here.node(fromManual('rolling-restart.mjs'))
+    const failing = roll(here, 2)
     expect(await failing.ended()).toBe(1)
-    expect(failing.stderr).toContain('says Job for api.service failed.')
+    expect(failing.stderr).toContain('says failed')
     expect(network.hosts.map(restartsOf).sort()).toEqual([0, 1])
+    const failed = network.hosts.find((host) => restartsOf(host) === 1)
+    expect(failed?.read('/var/log/restart.log')).toBe('Job for api.service failed.\n')
 
-    const nobody = here.node(replaced(fromManual('rolling-restart.mjs'), "role: 'web'", "role: 'wbe'"))
+    const nobody = roll(here, 2, (code) => replaced(code, "role: 'web'", "role: 'wbe'"))
     expect(await nobody.ended()).toBe(1)
-    expect(nobody.stderr).toContain('no alive member')
+    expect(nobody.stderr).toContain('0 alive')
+  },
+)
+
+it.concurrent('a rolling restart goes on after a warning of systemctl', async () => {
+  await using network = await startWebHosts(2)
+  for (const host of network.hosts)
+    setSystemctl(host, `${NOTE_RESTART}; echo Warning: api.service changed on disk. >&2`)
+  await roll(network.host(1), 2).succeeded()
+  expect(network.hosts.map(restartsOf)).toEqual([1, 1])
+})
+
+it.concurrent(
+  'a rolling restart does not say that a node was not asked if it dies in its restart',
+  async () => {
+    await using network = await startWebHosts(2)
+    const [here, dying] = [network.host(1), network.host(2)]
+    setSystemctl(dying, `${NOTE_RESTART}; sleep 1000`)
+    // The node must count as failed before the retry.
+    const program = roll(here, 2, (code) => replaced(code, '60_000', '12_000'))
+    await eventually(() => expect(restartsOf(dying)).toBe(1))
+    await dying.powerOff()
+    await untilFailed(dying, here)
+    expect(await program.ended()).toBe(1)
+    expect(program.stderr).toMatch(new RegExp(`^stopped.*${dying.name}.* received the query`))
   },
 )
