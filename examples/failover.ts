@@ -4,6 +4,8 @@
 //
 // Stop the agent whose name it prints, and send an event through another one: the program still receives it. Without
 // addresses it uses $SERF_RPC_ADDR.
+//
+// It streams all user events, so the agents must have no script for one: see "Scripts and streams" in docs/streams.md.
 import { createClient } from 'serfx'
 import { catchError, EMPTY, filter, switchMap } from 'rxjs'
 import { printError } from './terminal/print-error'

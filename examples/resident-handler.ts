@@ -4,7 +4,8 @@
 //   npx tsx examples/resident-handler.ts
 //   serf query -no-ack reverse foo
 //
-// examples/pipeline-script.cjs does the same as a script. docs/handlers.md compares the two.
+// examples/pipeline-script.cjs does the same as a script, and docs/handlers.md compares the two. Do not run this
+// program on an agent that has a script for these queries: see "Scripts and streams" in docs/streams.md.
 import { createClient, ofQuery, respond } from 'serfx'
 import { pipeline } from './pipeline.cjs'
 import { printError } from './terminal/print-error'

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // Handles several kinds of events. CommonJS starts some milliseconds faster than an ES module:
 //
-//   serf agent -event-handler "$PWD/examples/script-handler.cjs"
+//   serf agent -event-handler "query:upcase,user:deploy,member-failed=$PWD/examples/script-handler.cjs"
 //   serf query -no-ack upcase foo
 //   serf event deploy v1.2.3
 const { appendFileSync } = require('node:fs')

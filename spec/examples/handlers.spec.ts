@@ -13,10 +13,14 @@ const startAgent = (query: string, file: string, env: Record<string, string> = {
 }
 
 it.each([
-  ['script-handler.mjs', 'query:upcase', 'upcase', 'FOO'],
-  ['script-handler.cjs', 'query:upcase', 'upcase', 'FOO'],
-  ['pipeline-script.cjs', 'query', 'reverse', 'oof'],
-])('%s answers', async (file, filter, query, answer) => {
+  ['script-handler.mjs', 'upcase', 'FOO'],
+  ['script-handler.cjs', 'upcase', 'FOO'],
+  ['pipeline-script.cjs', 'reverse', 'oof'],
+])('%s answers, and its comment gives it only the events that it needs', async (file, query, answer) => {
+  const source = readFileSync(join(__dirname, '../../examples', file), 'utf8')
+  const [, filter = ''] = /-event-handler "(.*)=/.exec(source) ?? []
+  // A script for all events, user events or queries would share them with the streams of other examples.
+  for (const event of filter.split(',')) expect(event).toMatch(/^(user:|query:|member-)\w/)
   await using agent = await startAgent(filter, file)
   expect(await askUntilAnswered(agent, query, 'foo')).toBe(answer)
 })
