@@ -4,7 +4,7 @@
 //   npx tsx examples/http-by-name.ts http://web-1.node.serf:8080/ 1      only one request
 //
 // `api.role.serf` stands for every alive member with the tag `role=api`. If one of them stops, the others get its
-// requests.
+// requests. The exit status is 1 if a request has got no response.
 import { get } from 'node:http'
 import { createClient } from 'serfx'
 import { concatMap, Observable, take, timer } from 'rxjs'
@@ -15,14 +15,15 @@ if (!(Number(count) > 0)) throw new Error(`the second argument must be a number 
 const { lookup } = createClient()
 
 const response$ = new Observable<string>((subscriber) => {
-  const request = get(url, { lookup, agent: false }, (response) => {
+  const request = get(url, { lookup, agent: false, signal: AbortSignal.timeout(5_000) }, (response) => {
     subscriber.next(`${response.socket.remoteAddress ?? ''} ${response.statusCode ?? ''}`)
-    response.resume().once('end', () => subscriber.complete())
+    response.resume().once('close', () => subscriber.complete())
   })
   request.once('error', (error) => {
     // If Node has tried several members, its error has no message, but an error for each of them.
     const errors = error instanceof AggregateError ? (error.errors as Error[]) : [error]
     subscriber.next(errors.map(({ message }) => message).join(', '))
+    process.exitCode = 1
     subscriber.complete()
   })
 })

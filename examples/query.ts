@@ -2,7 +2,8 @@
 //
 //   npx tsx examples/query.ts upcase foo
 //
-// Members answer if examples/script-handler.mjs or examples/resident-handler.ts runs there.
+// Members answer if examples/script-handler.mjs or examples/resident-handler.ts runs there. The exit status is 0 even
+// if nobody answers. For a program that checks the answers, see docs/recipes-operations.md.
 import { connect } from 'serfx'
 import { printError } from './terminal/print-error'
 import { printable } from './terminal/printable'

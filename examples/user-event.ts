@@ -1,6 +1,8 @@
 // Sends a user event to every member.
 //
 //   npx tsx examples/user-event.ts deploy v1.2.3
+//
+// `sent` only means that the agent has accepted the event. It does so even if it is alone or cut off.
 import { connect } from 'serfx'
 import { printError } from './terminal/print-error'
 

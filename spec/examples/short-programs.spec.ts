@@ -111,8 +111,24 @@ it('http-by-name.ts prints which member has answered, or why none has', async ()
   await using known = Program.example('http-by-name.ts', [`http://api.role.serf:${port}/`, '2'], options)
   await using unknown = Program.example('http-by-name.ts', [`http://db.role.serf:${port}/`, '1'], options)
   expect(await known.succeeded()).toEqual(['127.0.0.21 200', '127.0.0.21 200'])
-  expect((await unknown.succeeded()).join()).toContain('ENOTFOUND db.role.serf')
+  expect(await unknown.ended()).toBe(1)
+  expect(unknown.stdout).toContain('ENOTFOUND db.role.serf')
   server.close()
+})
+
+it('http-by-name.ts goes on after a request that hangs, and after a response that is cut off', async () => {
+  await using agent = await TestAgent.start({ members: [{ name: 'api-1', addr: '127.0.0.24' }] })
+  let requests = 0
+  const server = createServer((_, response) => {
+    if (++requests === 2) response.write('half', () => response.socket?.end())
+    if (requests === 3) response.end('ok')
+  }).listen(0, '127.0.0.24')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const options = { agent: { host: agent.host, port: agent.port, authKey: undefined } }
+  await using program = Program.example('http-by-name.ts', [`http://api-1.node.serf:${port}/`, '3'], options)
+  expect(await program.ended().finally(() => server.close())).toBe(1)
+  expect(program.lines).toEqual([expect.stringContaining('aborted'), '127.0.0.24 200', '127.0.0.24 200'])
 })
 
 it('members.ts puts an IPv6 address in brackets', async () => {
@@ -131,6 +147,7 @@ it('http-by-name.ts names each member if all of them refuse the connection', asy
   await using program = Program.example('http-by-name.ts', args, {
     agent: { host, port, authKey: undefined },
   })
-  const [line = ''] = await program.succeeded()
+  expect(await program.ended()).toBe(1)
+  const [line = ''] = program.lines
   expect(line.split(', ').sort()).toEqual(members.map(({ addr }) => `connect ECONNREFUSED ${addr}:${port}`))
 })
