@@ -120,7 +120,7 @@ describe('shared streams', () => {
     expect(stream).toMatchObject({ values: [{ name: 'n' }], error: undefined })
   })
 
-  it('error when the agent does not answer the first request, which alone holds no process', async () => {
+  it('wait for a frozen agent without a timeout, and hold no process once unsubscribed', async () => {
     const { client, agent, clock } = virtualClient()
     agent.silent.add('stream')
     const brief = observe(client.stream('query'))
@@ -128,8 +128,12 @@ describe('shared streams', () => {
     brief.unsubscribe()
     expect(clock.due({ held: true })).toEqual([])
     const stream = observe(client.stream('user'))
-    await clock.pass(10_000)
-    expect(stream.error).toMatchObject({ name: 'TimeoutError' })
+    await clock.pass(60_000)
+    agent.silent.clear()
+    await clock.pass(20_000)
+    agent.emit({ Event: 'user', Name: 'deploy' })
+    await stream.reaches(1)
+    expect(stream).toMatchObject({ values: [{ name: 'deploy' }], ended: false })
   })
 
   it('hold up drain() for each of two queries with the same ltime, however many streams deliver them', async () => {

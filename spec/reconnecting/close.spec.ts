@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { type Observable, repeat, retry, tap } from 'rxjs'
+import { type Observable, repeat, retry, switchMap, tap } from 'rxjs'
 import { type Client, type ClientStatus, createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { failureOf } from '../support/observe/failure'
@@ -138,6 +138,12 @@ describe('client', () => {
     observe(client.drain())
     for (const other of others) expect(other).toMatchObject({ completed: true, error: undefined })
     expect(others[2]?.values).toEqual([undefined])
+  })
+
+  it('gives the value of leave to a subscriber that comes while the first one gets it', async () => {
+    const { client } = virtualClient()
+    const leaving = observe(client.leave().pipe(switchMap(() => client.leave())))
+    expect(await leaving.ends()).toMatchObject({ values: [undefined], completed: true })
   })
 
   it('sends leave once and ends, even if the subscriber has gone after it was sent', async () => {

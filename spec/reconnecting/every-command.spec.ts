@@ -44,14 +44,14 @@ describe('of all commands, a client', () => {
     expect(await commandsWhere(({ agent }) => agent.dials > 1)).toEqual([...SLOW, 'monitor', 'tags'].sort())
   })
 
-  it('waits longer than 10 s only for those for which the agent waits for others', async () => {
+  it('waits longer than 10 s only for streams, and for those for which the agent waits for others', async () => {
     const waiting = await commandsWhere(async ({ clock, seen }) => {
       await clock.pass(9_999)
       expect(seen.ended).toBe(false)
       await clock.pass(1)
       return !seen.ended
     })
-    expect(waiting).toEqual([...SLOW, 'tags'].sort())
+    expect(waiting).toEqual([...SLOW, 'tags', 'stream', 'monitor'].sort())
   })
 
   it('repeats after a loss those that only read or have no end', async () => {

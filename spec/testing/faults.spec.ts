@@ -1,3 +1,4 @@
+import { Socket } from 'node:net'
 import { connect, type Connection, type ConnectionOptions, createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { opened } from '../support/agents/opened'
@@ -24,6 +25,15 @@ describe('the faults of a TestAgent', () => {
     connections.push(connection)
     return connection
   }
+
+  it('end a connection only once, however many records follow the drop', async () => {
+    const destroySoon = jest.spyOn(Socket.prototype, 'destroySoon')
+    for (let line = 0; line < 20; line++) agent.log(`line ${line}`)
+    agent.faults.next('monitor').drop('fin', { after: 'header' })
+    expect(await failureOf((await open()).monitor())).toMatchObject({ code: 'CONNECTION_LOST' })
+    expect(destroySoon).toHaveBeenCalledTimes(1) // Each call adds a listener, and Node warns of more than ten.
+    destroySoon.mockRestore()
+  })
 
   it('have arguments that are checked', () => {
     const fault = agent.faults.next('members')

@@ -6,6 +6,7 @@ import {
   NEVER,
   type Observable,
   of,
+  ReplaySubject,
   share,
   take,
   takeUntil,
@@ -105,7 +106,10 @@ export class Lifecycle {
     const end = (): void => this.close('leave()')
     return (this.leaving$ ??= run(leaveCall(() => (sent = true))).pipe(
       tap({ next: end, error: (error: unknown) => isUnsent(error) || end() }),
-      share({ resetOnRefCountZero: () => (sent ? NEVER : of('cancel')) }),
+      share({
+        connector: () => new ReplaySubject<void>(1),
+        resetOnRefCountZero: () => (sent ? NEVER : of('cancel')),
+      }),
       inSubscriberContext,
     ))
   }

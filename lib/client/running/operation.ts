@@ -33,7 +33,7 @@ const RETRY_DELAY = 1_000
 export class Operation<T> implements Waiter, Observer<T> {
   /** How long the call may wait for a connection and its reply together, in ms; 0 is no limit. */
   private readonly timeout: number
-  /** The time of the clock at which the call times out. */
+  /** The time of the clock at which the call times out. A stream has no timeout. */
   private deadline = Infinity
   /** How long other calls, which had to end first, have delayed this one, in ms. */
   private waited = 0
@@ -91,8 +91,6 @@ export class Operation<T> implements Waiter, Observer<T> {
 
   private send(): void {
     const { channel, finalError } = this.parts.connection
-    // A stream waits for a connection without a limit.
-    if (!channel && this.call.endless) this.deadline = Infinity
     if (finalError) this.fail(finalError)
     else if (channel) this.onConnected(channel)
     else this.parts.connection.wait(this, this.timeLeft())
@@ -100,11 +98,7 @@ export class Operation<T> implements Waiter, Observer<T> {
 
   onConnected(channel: Channel): void {
     const { call } = this
-    const { clock, closed$, options } = this.parts
-    // A new stream must be accepted within its timeout, which begins now. One that goes on after a loss has no limit,
-    // so that it never ends because of a slow agent.
-    if (call.endless && !this.wasSent && this.deadline === Infinity)
-      this.deadline = clock.now() + (this.timeout || Infinity)
+    const { closed$, options } = this.parts
     if (!needsOwnConnection(call)) {
       this.attempt = channel.start(call, this, this.timeLeft())
       return
@@ -129,13 +123,10 @@ export class Operation<T> implements Waiter, Observer<T> {
   }
 
   error(error: unknown): void {
-    const { call, observer } = this
+    const { observer } = this
     const { connection } = this.parts
     this.attempt = undefined
-    if (!isUnsent(error)) {
-      this.wasSent = true
-      if (call.endless) this.deadline = Infinity
-    }
+    if (!isUnsent(error)) this.wasSent = true
     const holdsConnection = this.release !== undefined
     if (!holdsConnection) observer.complete()
     else if (connection.finalError) this.fail(connection.finalError)

@@ -1,16 +1,5 @@
 /** Several programs of a node may keep the same tag. Before one of them removes it, it asks the others. */
-import {
-  catchError,
-  concatMap,
-  EMPTY,
-  ignoreElements,
-  map,
-  type Observable,
-  of,
-  retry,
-  throwError,
-} from 'rxjs'
-import { TimeoutError } from '../../errors'
+import { catchError, concatMap, EMPTY, ignoreElements, map, type Observable } from 'rxjs'
 import { respond } from '../../events/respond'
 import type { Run } from '../../protocol/call'
 import { statsCall } from '../../protocol/calls/agent'
@@ -49,11 +38,6 @@ export function answerOthers(ownStreams: OwnStreams, keeps: (tag: string) => boo
   return ownStreams
     .of(FILTERS, (queries$) => queries$ ?? EMPTY)
     .pipe(
-      // The agent may be too busy to accept the stream in time. If it cannot be reached at all, the error has `notSent`.
-      retry({
-        delay: (error: unknown) =>
-          error instanceof TimeoutError && !error.notSent ? of('again') : throwError(() => error),
-      }),
       respond(({ text }) => answer(text), { onError: () => undefined }),
       ignoreElements(),
     )

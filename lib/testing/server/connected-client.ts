@@ -71,6 +71,7 @@ export class ConnectedClient {
 
   /** Ends the connection after everything that is still to be sent. */
   async end(how: Ending): Promise<void> {
+    if (this.isEnding) return
     this.isEnding = true
     await this.sending
     if (how === 'fin') this.socket.destroySoon()
