@@ -1,0 +1,85 @@
+import { deepEqual, equal, ok } from 'node:assert/strict'
+import { type QueryResponse, SerfError } from 'serfx'
+import { QUERY_TIME } from '../simulated-agent'
+import type { Use } from '../use'
+import { now } from '../virtual-time'
+import type { World } from '../world'
+import { type ManualPromise, onEitherEnd } from './promise'
+
+/** These say something about the cluster, and need no fault. */
+const VERDICTS = ['NO_MEMBER', 'NOT_ALIVE', 'NO_RESPONSE', 'ENOTFOUND']
+export const CODES = [...VERDICTS, 'CLOSED', 'TIMEOUT', 'CONNECTION_LOST', 'ECONNREFUSED', 'ECONNRESET']
+
+/** How long a client waits for the end of a query after its deadline, in ms. */
+const AFTER_DEADLINE = 5_000
+
+const timeoutOf = ({ call }: Use, { plan }: World): number =>
+  plan.options.timeout ?? { tags: 30_000, leave: 120_000 }[call] ?? 10_000
+
+const timesSent = ({ id }: Use, { requests }: World): number =>
+  requests.filter((request) => request.id === id && request.command !== 'respond').length
+
+export const COMMAND_PROMISES: ManualPromise[] = [
+  {
+    says: 'Whatever goes wrong in serfx while your program runs is a `SerfError` with a `code`.',
+    onError(use, world) {
+      const { error } = use
+      ok(error instanceof SerfError && CODES.includes(error.code), `it fails with ${error.stack}`)
+      if (world.stayedCalm(use) && use.call !== 'drain')
+        ok([...VERDICTS, 'CLOSED'].includes(error.code), 'it fails without a fault')
+    },
+  },
+  {
+    says: 'A command with one reply emits one value (`undefined` if the reply is empty) and completes.',
+    onComplete({ call, isEndless, values }) {
+      if (!isEndless && call !== 'query' && call !== 'signal') equal(values.length, 1)
+    },
+    atEnd(world) {
+      for (const use of world.uses)
+        if (use.effects && use.ended === 'completed')
+          ok(timesSent(use, world) > 0, `${use.call} was never sent`)
+    },
+  },
+  {
+    says: 'Asks the cluster a question, and emits each response as it arrives.',
+    onComplete(use, world) {
+      const answers = use.values as QueryResponse[]
+      if (use.call === 'query' && world.stayedCalm(use)) ok(answers.some(({ from }) => from === 'self'))
+    },
+  },
+  {
+    says: 'It counts from the subscription, and includes connecting.',
+    ...onEitherEnd((use, world) => {
+      const { began, commands = Infinity, queries = 0 } = use
+      const limit = commands * (timeoutOf(use, world) + 2) + queries * (QUERY_TIME + AFTER_DEADLINE)
+      ok(now() - began <= limit, `it has taken more than ${limit} ms`)
+    }),
+    atRest(world) {
+      const waiting = world.running().filter(({ call, isEndless }) => !isEndless && call !== 'signal')
+      deepEqual(
+        waiting.map(({ call }) => call),
+        [],
+      )
+    },
+  },
+  {
+    says: 'They are sent again, unless their timeout has passed.',
+    onError(use, world) {
+      if (use.call === 'members' && use.neverGivesUp && use.error.code !== 'CLOSED')
+        ok(now() - use.began >= timeoutOf(use, world), 'it has given up early')
+    },
+  },
+  {
+    says: 'It fails with `CONNECTION_LOST`, and is never repeated, because the agent may have carried it out.',
+    atEnd(world) {
+      for (const use of world.uses)
+        ok(timesSent(use, world) <= (use.effects ?? 0), `${use.call} ${use.id} was sent too often`)
+    },
+  },
+  {
+    says: "If the error's `notSent` is `true`, the command was never sent.",
+    atEnd(world) {
+      for (const use of world.uses) if (use.error?.notSent) equal(timesSent(use, world), 0, use.error.message)
+    },
+  },
+]

@@ -1,0 +1,69 @@
+import { deepEqual, equal, ok } from 'node:assert/strict'
+import { now } from '../virtual-time'
+import { type ManualPromise, onEitherEnd } from './promise'
+
+export const ENDING_PROMISES: ManualPromise[] = [
+  {
+    says: '`client.status$` emits the current status and each change',
+    atRest({ client, statuses }) {
+      equal(statuses.at(-1), client.toJSON().status)
+    },
+    atEnd({ statuses }) {
+      ok(
+        statuses.every((status, index) => status !== statuses[index - 1]),
+        statuses.join(),
+      )
+      equal(statuses.indexOf('closed'), statuses.length - 1)
+    },
+  },
+  {
+    says: 'never keeps an idle process alive',
+    atRest(world) {
+      const isInUse = world.running().some(({ call }) => call !== 'signal')
+      equal(world.clock.holdsProcess, isInUse)
+    },
+  },
+  {
+    says: 'Ends the client at once.',
+    onError({ error }, { endingAt }) {
+      if (error.code === 'CLOSED') ok(endingAt, 'it has failed with CLOSED before the end')
+    },
+    atEnd(world) {
+      const running = world.running().map(({ call }) => call)
+      const sockets = world.agents.reduce((sum, { test }) => sum + test.connections, 0)
+      const timers = world.clock.timers.length
+      deepEqual({ running, sockets, timers }, { running: [], sockets: 0, timers: 0 })
+    },
+  },
+  {
+    says: 'Streams, monitors, memberships and `keepTags` complete at once',
+    onComplete({ isEndless, isLate, keeper, server }, { endingAt = Infinity }) {
+      // `respond` completes after its last answer, and `keepTags` after its last change.
+      if (isEndless && !isLate && !server)
+        ok(now() - (keeper?.releasedAt ?? endingAt) <= (keeper ? 5_000 : 0))
+    },
+  },
+  {
+    says: 'The client closes when those in flight have ended.',
+    onComplete({ call }, { client }) {
+      if (call === 'drain') equal(client.toJSON().status, 'closed')
+    },
+    onError(use, world) {
+      const couldBeSent = world.statuses.includes('ready') || world.stayedCalm(use)
+      if (!use.isLate && !world.wasCutShort && couldBeSent && use.call !== 'lookup')
+        ok(use.error.code !== 'CLOSED', 'a drain has interrupted it')
+    },
+  },
+  {
+    says: 'Milliseconds after which the client closes in any case.',
+    ...onEitherEnd(({ call, began, error, timeout = Infinity }) => {
+      if (call === 'drain') ok(error ? now() - began === timeout : now() - began <= timeout)
+    }),
+  },
+  {
+    says: 'all subscribers share one command',
+    atEnd({ requests }) {
+      ok(requests.filter(({ command }) => command === 'leave').length <= 1, 'leave was sent twice')
+    },
+  },
+]

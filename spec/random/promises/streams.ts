@@ -1,0 +1,83 @@
+import { deepEqual, equal, fail, ok } from 'node:assert/strict'
+import type { SerfEvent } from 'serfx'
+import type { Use } from '../use'
+import { CODES } from './commands'
+import type { ManualPromise } from './promise'
+
+const textsOf = ({ values }: Use): string[] =>
+  (values as SerfEvent[]).flatMap((event) => (event.type === 'user' ? event.text : []))
+
+const only = (call: string, uses: readonly Use[]): Use[] => uses.filter((use) => use.call === call)
+
+export const STREAM_PROMISES: ManualPromise[] = [
+  {
+    says: 'Streams have no timeout',
+    onError({ isEndless, isLate, neverGivesUp }) {
+      if (isEndless && !isLate && neverGivesUp) fail('it has failed, although the client has not given up')
+    },
+  },
+  {
+    says: 'They continue on the next connection.',
+    onComplete({ isEndless, keeper }, world) {
+      if (isEndless) ok(world.endingAt ?? keeper?.releasedAt, 'it has completed before the end')
+    },
+    afterProbe(_, { id, uses }) {
+      for (const use of only('listen', uses)) ok(textsOf(use).includes(id), 'a stream has missed an event')
+      for (const { values } of only('monitor', uses))
+        ok(values.join().includes(`line ${id} `), 'a monitor has missed a line')
+    },
+  },
+  {
+    says: 'Emits the events that the agent sees from now on.',
+    atEnd({ events, uses }) {
+      for (const texts of only('listen', uses).map(textsOf))
+        deepEqual(
+          texts,
+          events.filter((text) => texts.includes(text)),
+        )
+    },
+  },
+  {
+    says: "Emits the agent's log line by line",
+    atEnd({ uses }) {
+      for (const { values } of only('monitor', uses)) {
+        const lines = (values as string[]).filter((line) => line.includes('] line '))
+        deepEqual(lines, [...new Set(lines)])
+      }
+    },
+  },
+  {
+    says: 'Emits when your streams may have missed events',
+    afterProbe({ events, eventsBeforeGap = 0 }, { id, uses }) {
+      for (const texts of only('listen', uses).map(textsOf)) {
+        const from = Math.max(events.indexOf(texts[0] ?? id), eventsBeforeGap)
+        for (const text of events.slice(from, events.indexOf(id)))
+          ok(texts.includes(text), `no gap has followed the missed event ${text}`)
+      }
+    },
+    atEnd({ eventsBeforeGap, hasHadFault }) {
+      if (!hasHadFault) equal(eventsBeforeGap, undefined, 'there was a gap without a fault')
+    },
+  },
+  {
+    says: 'The client waits until the queries that have arrived are answered',
+    atEnd(world) {
+      for (const { server, ended } of world.uses) {
+        for (const { code, message } of server?.errors ?? [])
+          ok(CODES.includes(code) && (world.hasHadFault || world.wasCutShort), message)
+        if (!server?.answers || ended === 'unsubscribed' || world.wasCutShort) continue
+        for (const query of server.arrived)
+          if (world.stayedCalm(query)) equal(world.answers.get(query.text), query.text)
+      }
+    },
+  },
+  {
+    says: '`membership`, `lookup` and `keepTags` are safe beside every script in that list',
+    atEnd({ requests }) {
+      for (const { filter = '', scripts } of requests) {
+        if (filter.startsWith('member-')) ok(!/\*|member-/.test(scripts.join()), `it has streamed ${filter}`)
+        if (filter === 'query:keep-tags') ok(!/\*|query/.test(scripts.join()), `it has streamed ${filter}`)
+      }
+    },
+  },
+]

@@ -1,0 +1,180 @@
+import { promisify } from 'node:util'
+import {
+  defer,
+  EMPTY,
+  identity,
+  type MonoTypeOperatorFunction,
+  repeat,
+  retry,
+  Subscription,
+  take,
+  tap,
+} from 'rxjs'
+import type { SerfError } from 'serfx'
+import { turn } from '../support/time/turn'
+import type { Plan, Step } from './plan'
+import { PROMISES } from './promises'
+import type { ManualPromise } from './promises/promise'
+import { CALLS } from './steps/calls'
+import { CLUSTER } from './steps/cluster'
+import { FAULTS } from './steps/faults'
+import type { Call } from './steps/step'
+import type { Use } from './use'
+import { clearTimers, now, sleep } from './virtual-time'
+import { World } from './world'
+
+const OPERATORS: Record<NonNullable<Step['around']>, MonoTypeOperatorFunction<unknown>> = {
+  'take(1)': take(1),
+  retry: retry(2),
+  'retry later': retry({ count: 2, delay: 700 }),
+  repeat: repeat(3),
+}
+
+/** Longer than any freeze, pause or check of tags, in ms. */
+const TIME_TO_RECOVER = 45_000
+
+/** Carries out one plan, and checks the promises. */
+export class Sequence {
+  /** The first promise that has not held, and how. */
+  broken: string | undefined
+
+  private constructor(private readonly world: World) {}
+
+  static async start(plan: Plan, ports: readonly [number, number]): Promise<Sequence> {
+    clearTimers()
+    return new Sequence(await World.start(plan, ports))
+  }
+
+  async play(): Promise<void> {
+    const { world } = this
+    world.client.draining$.subscribe(() => world.markEnding())
+    for (const step of world.plan.steps) {
+      if (step.name === 'rest') await this.rest()
+      else if (step.name in CALLS) this.call(step)
+      else {
+        const done = { ...CLUSTER, ...FAULTS }[step.name]?.run(world, step.variant, world.nextId())
+        if (done instanceof Promise) await done
+      }
+      await this.pause(step.pause ?? 0)
+      if (world.statuses.includes('closed') && world.uses.at(-1)?.isLate) break
+    }
+    await this.rest()
+    await this.end()
+  }
+
+  private async pause(length: number): Promise<void> {
+    const { client, plan } = this.world
+    // A client with a short timeout tries to connect so often that a long outage would only cost time.
+    if (length > 0)
+      await sleep(Math.min(length, client.lastError ? 2 * (plan.options.timeout ?? 8_000) : length))
+    for (let turns = length; turns < 0; turns++) await turn()
+  }
+
+  private call({ name, variant, around, inner }: Step): void {
+    const { world } = this
+    const subscription = new Subscription()
+    let isInnerDue = true
+    const callInner = (at: 'value' | 'end'): void => {
+      if (inner?.at !== at || !isInnerDue) return
+      isInnerDue = false
+      this.call(inner)
+    }
+    const uses$ = defer(() => {
+      const id = world.nextId()
+      const isLate = world.endingAt !== undefined
+      const call = CALLS[name]?.run(world, variant, id) as Call | undefined
+      if (!call) return EMPTY
+      const { source$, ...facts } = call
+      const { calm, neverGivesUp } = world
+      const use = {
+        ...facts,
+        call: name,
+        id,
+        began: now(),
+        calm,
+        neverGivesUp,
+        isLate,
+        subscription,
+        values: [],
+      }
+      return source$.pipe(this.recording(use))
+    })
+    const onEnd = (): void => callInner('end')
+    subscription.add(
+      uses$
+        .pipe(around ? OPERATORS[around] : identity)
+        .subscribe({ next: () => callInner('value'), error: onEnd, complete: onEnd }),
+    )
+  }
+
+  private recording(use: Use): MonoTypeOperatorFunction<unknown> {
+    const { world } = this
+    const where = (): string =>
+      `${use.call} ${use.id} has ${use.ended} after ${now() - use.began} ms. ${use.error?.message ?? ''}`
+    world.uses.push(use)
+    return tap({
+      next: (value) => use.values.push(value),
+      complete: () => {
+        use.ended = 'completed'
+        this.check(({ onComplete }) => onComplete?.(use, world), where)
+      },
+      error: (error: unknown) => {
+        const failed = Object.assign(use, { ended: 'failed', error: error as SerfError })
+        this.check(({ onError }) => onError?.(failed, world), where)
+      },
+      unsubscribe: () => (use.ended = 'unsubscribed'),
+    })
+  }
+
+  /** Ends all faults, waits until the program has made its last call, and checks that the client has caught up. */
+  private async rest(): Promise<void> {
+    const { world } = this
+    let ids = -1
+    while (ids !== world.ids && !world.endingAt) {
+      ids = world.ids
+      for (const agent of world.agents) await agent.recover()
+      await sleep(TIME_TO_RECOVER)
+    }
+    if (world.endingAt) return
+    world.calm ??= {}
+    this.check(({ atRest }) => atRest?.(world))
+    await this.probe()
+  }
+
+  private async probe(): Promise<void> {
+    const { world } = this
+    const { calm } = world
+    const running = world.running()
+    const found = await promisify(world.client.lookup)('m1.node.serf').then(
+      ({ address }) => address,
+      (error: unknown) => (error as SerfError).code,
+    )
+    const id = world.nextId()
+    for (const name of ['userEvent', 'log']) void CLUSTER[name]?.run(world, 0, id)
+    for (const { test } of world.agents) test.join({ name: 'm2', tags: { id } })
+    await sleep(1_100)
+    const uses = running.filter(({ ended }) => !ended)
+    if (world.stayedCalm({ calm }) && !world.endingAt)
+      this.check(({ afterProbe }) => afterProbe?.(world, { id, uses, found }))
+  }
+
+  private async end(): Promise<void> {
+    const { world } = this
+    if (!world.endingAt) this.call({ name: world.plan.end, variant: 0 })
+    const isDone = (): boolean => world.running().length === 0 && world.statuses.includes('closed')
+    for (let seconds = 0; seconds < 300 && !isDone(); seconds += 5) await sleep(5_000)
+    await sleep(21_000) // A frozen agent first reads what has been sent to it.
+    this.check(({ atEnd }) => atEnd?.(world))
+    world.client.close()
+    for (const { test } of world.agents) await test.stop()
+  }
+
+  private check(run: (promise: ManualPromise) => void, where = (): string => ''): void {
+    for (const promise of PROMISES)
+      try {
+        run(promise)
+      } catch (error) {
+        this.broken ??= `The manual says: "${promise.says}"\n${(error as Error).message}\n${where()}`.trim()
+      }
+  }
+}

@@ -1,0 +1,179 @@
+/** What a program does with its client. */
+import { promisify } from 'node:util'
+import { BehaviorSubject, defer, filter, identity, map, type Observable, skip, Subject, tap } from 'rxjs'
+import { parse, type QueryEvent, respond, type SerfError } from 'serfx'
+import { QUERY_TIME } from '../simulated-agent'
+import type { Keeper, Server } from '../use'
+import { now, sleep } from '../virtual-time'
+import type { World } from '../world'
+import { action, type Call, choose, pick, type Steps } from './step'
+
+const ONE_EFFECT = { commands: 1, effects: 1 }
+const timeout = QUERY_TIME
+
+export const CALLS: Steps = {
+  members: { weight: 6, run: ({ client }) => ({ source$: client.members(), commands: 1 }) },
+  event: {
+    weight: 8,
+    run: ({ client }, _, id) => ({ source$: client.event('e', id, { coalesce: false }), ...ONE_EFFECT }),
+  },
+  tags: {
+    weight: 6,
+    run(world, _, id) {
+      // If it can, it sets a tag that a `keepTags` is about to remove.
+      const tag =
+        keepers(world)
+          .find(({ releasedAt }) => releasedAt)
+          ?.names.at(-1) ?? 'id'
+      return { source$: world.client.tags({ id, [tag]: id }), tag, ...ONE_EFFECT }
+    },
+  },
+  query: {
+    weight: 4,
+    run: ({ client }, _, id) => ({
+      source$: client.query('ask', id, { timeout }),
+      ...ONE_EFFECT,
+      queries: 1,
+    }),
+  },
+  gather: {
+    weight: 4,
+    run: ({ client }, _, id) => ({
+      source$: client.gather('ask', id, { timeout, retries: 2 }),
+      ...{ commands: 4, queries: 3, effects: 3 },
+    }),
+  },
+  ask: {
+    weight: 4,
+    run: ({ client }, variant, id) => ({
+      source$: client.ask(`m${variant % 4}`, 'ask', id, { timeout }),
+      ...{ commands: 2, queries: 1, effects: 1 },
+    }),
+  },
+  lookup: {
+    weight: 4,
+    run: ({ client }, variant) => ({
+      source$: defer(() => promisify(client.lookup)(`m${variant % 4}.node.serf`)),
+      commands: 1,
+    }),
+  },
+
+  listen: {
+    weight: 10,
+    run: ({ client }, variant) =>
+      endless(client.stream(choose(variant, 'user', 'user:e', ['user', 'query:q0']))),
+  },
+  serve: { weight: 10, run: serve },
+  monitor: { weight: 4, run: ({ client }) => endless(client.monitor('info')) },
+  membership: {
+    weight: 6,
+    run: ({ client }, variant) =>
+      endless(client.membership(choose(variant, {}, { resync: 0 }, { rejoinGrace: 0 }))),
+  },
+
+  keepTags: { weight: 8, run: keepTags },
+  retag: action(4, (world, variant, id) => {
+    const keeping = keepers(world).filter(({ releasedAt }) => !releasedAt)
+    const keeper = pick(keeping, variant)
+    if (!keeper || world.endingAt) return
+    keeper.names.push(`k${id}`)
+    keeper.tags$.next(tagsOf(id))
+  }),
+  until: action(4, (world, variant) => {
+    const waiting = keepers(world).filter(({ until$ }) => until$.observed)
+    const keeper = pick(waiting, variant)
+    if (!keeper || world.endingAt) return
+    keeper.releasedAt = now()
+    keeper.until$.next()
+  }),
+
+  /** Lets the inner call begin at a change of the status, at a gap, or at the end. */
+  signal: {
+    weight: 6,
+    run({ client }, variant) {
+      const changes = ['connecting', 'ready', 'reconnecting', 'idle', 'closed'].map((wanted) =>
+        client.status$.pipe(
+          skip(1),
+          filter((status) => status === wanted),
+        ),
+      )
+      return { source$: choose(variant, client.gaps$, client.draining$, ...changes) }
+    },
+  },
+  unsubscribe: action(8, (world, variant) => pick(world.running(), variant)?.subscription.unsubscribe()),
+
+  drain: {
+    weight: 4,
+    run(world, variant) {
+      const limit = choose(variant, undefined, undefined, 100, 8_000)
+      world.markEnding()
+      if (limit) void sleep(limit - 1).then(() => (world.wasCutShort ||= !world.statuses.includes('closed')))
+      return { source$: world.client.drain({ timeout: limit }), timeout: limit }
+    },
+  },
+  close: action(1, (world) => {
+    world.markEnding()
+    world.wasCutShort = true
+    world.client.close()
+  }),
+  leave: {
+    weight: 1,
+    run(world) {
+      Object.assign(world, { wasCutShort: true, hasHadFault: true, calm: undefined })
+      return { source$: world.client.leave(), commands: 1 }
+    },
+  },
+}
+
+const endless = (source$: Observable<unknown>): Call => ({ source$, isEndless: true })
+
+export const keepers = (world: World): Keeper[] => world.running().flatMap(({ keeper }) => keeper ?? [])
+
+const tagsOf = (id: string): Record<string, string> => ({ role: id, [`k${id}`]: 'kept' })
+
+function keepTags(world: World, variant: number, id: string): Call {
+  const { client } = world
+  const until$ = new Subject<void>()
+  const until = choose(variant, undefined, until$, client.draining$)
+  const tags$ = new BehaviorSubject(tagsOf(id))
+  const keeper = { tags$, until$, untilDraining: until === client.draining$, names: [`k${id}`] }
+  const recorded$ = tags$.pipe(tap(({ role = '' }) => world.roles.push({ role, keeper })))
+  return { ...endless(client.keepTags(recorded$, { until })), keeper }
+}
+
+/** Takes longer than `drain` waits for a query that nobody works on. */
+const slowly = <T>(value: T): Promise<T> => sleep(5_500).then(() => value)
+
+function refuse(): never {
+  throw new Error('a bad payload')
+}
+
+/** Answers each query with its own payload. */
+function serve(world: World, variant: number): Call {
+  type Answer = string | undefined | Promise<string> | Observable<string>
+  const decline = (): undefined => undefined
+  const parser = choose(
+    variant,
+    undefined,
+    () => 1,
+    () => Promise.resolve(1),
+    slowly,
+    refuse,
+  )
+  const answer = choose<((query: QueryEvent) => Answer)[]>(
+    variant,
+    ({ text }) => text,
+    ({ text }) => Promise.resolve(text),
+    ({ text }) => slowly(text),
+    ({ text }) => world.client.members().pipe(map(() => text)),
+    decline,
+    ({ text }) => text,
+  )
+  const server: Server = { answers: parser !== refuse && answer !== decline, arrived: [], errors: [] }
+  const source$ = world.client.stream(variant < 45 ? 'query:q0' : 'query:q1').pipe(
+    tap(({ text }) => server.arrived.push({ text, calm: world.calm })),
+    parser ? parse<QueryEvent, typeof parser>(parser, { onError: decline }) : identity,
+    respond(answer, { onError: (error) => void server.errors.push(error as SerfError) }),
+  )
+  return { ...endless(source$), server }
+}

@@ -1,0 +1,29 @@
+/** What happens in a healthy cluster. */
+import type { TestAgent } from 'serfx/testing'
+import { action, choose, type Steps } from './step'
+
+export const CLUSTER: Steps = {
+  userEvent: action(16, (world, _, id) => world.fire(id)),
+  userQuery: action(16, ({ agents, answers }, variant, id) => {
+    for (const { test } of agents)
+      void test
+        .query(variant < 45 ? 'q0' : 'q1', id, { timeout: 300_000 })
+        .then((answer) => answer && answers.set(id, answer.text))
+  }),
+  log: action(4, ({ agents }, _, id) => {
+    for (const [index, { test }] of agents.entries()) test.log(`line ${id} of agent ${index}`)
+  }),
+  member: action(10, ({ agents }, variant, id) => {
+    for (const { test } of agents) changeMember(test, variant, id)
+  }),
+  /** The sequence itself carries this out: it ends all faults, and checks the promises that hold at rest. */
+  rest: action(4, () => undefined),
+}
+
+function changeMember(agent: TestAgent, variant: number, id: string): void {
+  const name = `m${variant % 4}`
+  const isListed = agent.members.some((member) => member.name === name)
+  const change = isListed ? choose(variant, 'fail', 'join', 'leave', 'reap', 'fail') : 'join'
+  if (change === 'join') agent.join({ name, tags: { id } })
+  else agent[change](name)
+}

@@ -1,0 +1,58 @@
+import type { Subject, Subscription } from 'rxjs'
+import type { SerfError } from 'serfx'
+
+/** One subscription of a call. `retry` and `repeat` make a new one each time. */
+export interface Use extends Facts {
+  /** A key of `CALLS`. */
+  readonly call: string
+  /** Unique in the sequence. A call with an effect sends it to the agent. */
+  readonly id: string
+  readonly began: number
+  /** The world's `calm` and `neverGivesUp` at the beginning. */
+  readonly calm: object | undefined
+  readonly neverGivesUp: boolean
+  /** Whether the client had already begun to end. */
+  readonly isLate: boolean
+  readonly values: unknown[]
+  /** Of the whole pipeline. */
+  readonly subscription: Subscription
+  ended?: 'completed' | 'failed' | 'unsubscribed'
+  error?: SerfError
+}
+
+/** What a call tells the promises about itself. */
+export interface Facts {
+  /** Whether it runs until it is stopped. */
+  isEndless?: boolean
+  /** How many commands it sends one after another, and how many of them are queries. */
+  commands?: number
+  queries?: number
+  /** How often its id may reach an agent. */
+  effects?: number
+  /** For `drain`. */
+  timeout?: number | undefined
+  /** For `tags`: the name of a tag that it sets. */
+  tag?: string
+  keeper?: Keeper
+  server?: Server
+}
+
+/** A `keepTags`. All compete for the tag `role`, and each of their values also has a tag of its own. */
+export interface Keeper {
+  readonly tags$: Subject<Record<string, string>>
+  readonly until$: Subject<void>
+  readonly untilDraining: boolean
+  /** The own tag of each value, oldest first. */
+  readonly names: string[]
+  /** When `until$` has emitted. */
+  releasedAt?: number
+}
+
+/** A pipeline that handles queries. */
+export interface Server {
+  /** Whether it answers the queries that reach it. */
+  readonly answers: boolean
+  readonly arrived: { text: string; calm: object | undefined }[]
+  /** What `respond` has passed to `onError`. */
+  readonly errors: SerfError[]
+}

@@ -1,0 +1,126 @@
+import type { ClientStatus } from 'serfx'
+import { Client } from '../../lib/client/client'
+import type { Plan } from './plan'
+import { SimulatedAgent } from './simulated-agent'
+import type { Keeper, Use } from './use'
+import { now, VirtualClock } from './virtual-time'
+
+/** A request that an agent has received. */
+interface Request {
+  command: string
+  /** The id of the call that has caused it, if its body has one. */
+  id: string
+  /** For `stream`. */
+  filter: string | undefined
+  /** The scripts of the agent at that moment. */
+  scripts: readonly string[]
+}
+
+/** The client and the agents of one sequence, and everything that has happened to them. */
+export class World {
+  readonly clock = new VirtualClock()
+  readonly client: Client
+
+  readonly uses: Use[] = []
+  readonly requests: Request[] = []
+  readonly statuses: ClientStatus[] = []
+  /** The user events of the cluster, oldest first. */
+  readonly events: string[] = []
+  /** How many events there had been at the latest gap. `undefined` before the first. */
+  eventsBeforeGap: number | undefined
+  /** The values of the tag `role` that each `keepTags` has got, oldest first. */
+  readonly roles: { role: string; keeper: Keeper }[] = []
+  /** The answers that the client has given, by the payload of the query. */
+  readonly answers = new Map<string, string>()
+
+  /** A new object after each recovery, and `undefined` from the next fault on. */
+  calm: object | undefined = {}
+  hasHadFault = false
+  /** When the client has begun to end. */
+  endingAt: number | undefined
+  /** Whether the client was ended without time to finish its work. */
+  wasCutShort = false
+  /** How many ids have been handed out. */
+  ids = 0
+  private lastUsed: SimulatedAgent
+
+  private constructor(
+    readonly plan: Plan,
+    readonly agents: readonly [SimulatedAgent, ...SimulatedAgent[]],
+  ) {
+    const { options, authKey, jitter } = plan
+    const addresses = agents.map(({ test }) => `${test.host}:${test.port}`)
+    this.client = new Client(
+      { ...options, waitOnFirstConnect: this.waitsOnFirstConnect, addresses, authKey },
+      { clock: this.clock, random: () => jitter },
+    )
+    this.client.status$.subscribe((status) => this.statuses.push(status))
+    this.client.gaps$.subscribe(() => (this.eventsBeforeGap = this.events.length))
+    this.lastUsed = agents[0]
+    for (const agent of agents) this.record(agent)
+  }
+
+  static async start(plan: Plan, [first, second]: readonly [number, number]): Promise<World> {
+    const start = (port: number, index: number) =>
+      SimulatedAgent.start(port, plan.authKey, plan.scripts + index)
+    return new World(plan, [await start(first, 0), ...(plan.agents > 1 ? [await start(second, 3)] : [])])
+  }
+
+  /** The agent that has received the latest request. */
+  get agent(): SimulatedAgent {
+    return this.lastUsed
+  }
+
+  /** Whether the client keeps trying to connect, whatever happens from now on. */
+  get neverGivesUp(): boolean {
+    const { reconnect } = this.plan.options
+    if (reconnect === false || reconnect?.maxRetries) return false
+    return this.waitsOnFirstConnect || this.statuses.includes('ready')
+  }
+
+  private get waitsOnFirstConnect(): boolean {
+    const { reconnect, waitOnFirstConnect = false } = this.plan.options
+    return waitOnFirstConnect && reconnect !== false
+  }
+
+  nextId(): string {
+    return String(++this.ids)
+  }
+
+  /** The uses that have not ended, of one call or of all. */
+  running(call?: string): Use[] {
+    return this.uses.filter((use) => !use.ended && (call === undefined || use.call === call))
+  }
+
+  /** Whether there has been no fault since something began. */
+  stayedCalm({ calm }: { calm: object | undefined }): boolean {
+    return calm !== undefined && calm === this.calm
+  }
+
+  /** Called before each call that ends the client, or when the client reports it. */
+  markEnding(): void {
+    this.endingAt ??= now()
+  }
+
+  /** Both agents deliver each event, as they would in one cluster. */
+  fire(text: string, except?: SimulatedAgent): void {
+    this.events.push(text)
+    for (const { test } of this.agents)
+      if (test.running && test !== except?.test) test.userEvent('e', text, { coalesce: false })
+  }
+
+  private record(agent: SimulatedAgent): void {
+    agent.test.onUserEvent('e', ({ text }) => {
+      if (!this.events.includes(text)) this.fire(text, agent)
+    })
+    agent.test.requests$.subscribe(({ command, body }) => {
+      const { Tags, Payload, Type } = (body ?? {}) as {
+        Tags?: { id?: string }
+        Payload?: Buffer
+        Type?: string
+      }
+      this.requests.push({ command, id: Tags?.id ?? String(Payload), filter: Type, scripts: agent.scripts })
+      this.lastUsed = agent
+    })
+  }
+}
