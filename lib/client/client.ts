@@ -3,7 +3,7 @@ import { EMPTY, firstValueFrom, type Observable, of, retry, Subject, takeUntil, 
 import { inSubscriberContext } from '../support/async-context'
 import { type Clock, systemClock } from '../support/clock'
 import { Commands } from '../commands/commands'
-import { guardCommands, warningOfCallback } from '../commands/mistakes'
+import { guardCommands } from '../commands/mistakes'
 import { type SerfError, TimeoutError } from '../errors'
 import type { Member } from '../members/member'
 import type { Call, Steps } from '../protocol/call'
@@ -39,6 +39,20 @@ interface Runtime {
   readonly random: () => number
 }
 
+interface ClientParts {
+  readonly options: ResolvedClientOptions
+  readonly status: StatusMachine
+  readonly lifecycle: Lifecycle
+  readonly connection: SharedConnection
+  readonly dispatcher: Dispatcher
+  readonly turns: Turns
+  readonly memberships: SharedMemberships
+  readonly tagParts: KeepTagsParts
+}
+
+/** A symbol cannot collide with the fields of a subclass. Unlike `#parts`, it also works through a `Proxy`. */
+const PARTS = Symbol('parts')
+
 /**
  * A long-lived client that survives restarts of its agent. Create one with `createClient()` or `new Client()`. It
  * connects at the first subscription, shares one connection among all subscriptions, reconnects when that is lost, and
@@ -49,14 +63,8 @@ interface Runtime {
  * it out. See [what happens when things fail](../../docs/reliability.md).
  */
 export class Client extends Commands {
-  private readonly options: ResolvedClientOptions
-  private readonly statusMachine: StatusMachine
-  private readonly lifecycle: Lifecycle
-  private readonly connection: SharedConnection
-  private readonly dispatcher: Dispatcher
-  private readonly turns = new Turns()
-  private readonly memberships: SharedMemberships
-  private readonly tagParts: KeepTagsParts
+  /** @internal */
+  private readonly [PARTS]: ClientParts
 
   /**
    * Emits the current status of the connection, then each change, and completes after `closed`. It never fails.
@@ -74,7 +82,8 @@ export class Client extends Commands {
    * status$.subscribe((status) => console.log(status, client.lastError?.message ?? ''))
    */
   get lastError(): SerfError | undefined {
-    return this.connection.finalError ?? this.connection.lastError
+    const { connection } = this[PARTS]
+    return connection.finalError ?? connection.lastError
   }
 
   /**
@@ -90,8 +99,8 @@ export class Client extends Commands {
   readonly gaps$: Observable<Gap>
 
   /**
-   * Emits when `drain()`, `close()` or `leave()` begins to end the client, and completes. Late subscribers get the
-   * value too. Use it to stop your program's loops. Subscribing neither connects nor keeps the process alive.
+   * Emits when `drain()`, `close()` or `leave()` has completed the client's streams, and completes. Late
+   * subscribers get the value too. Use it to stop your program's loops. Subscribing neither connects nor keeps the process alive.
    * @example
    * interval(10_000).pipe(takeUntil(draining$), switchMap(stats)).subscribe()
    */
@@ -119,27 +128,24 @@ export class Client extends Commands {
     const streams = new SharedStreams(parts, answers)
     const dispatcher = new Dispatcher(parts, lifecycle, streams)
 
-    this.options = options
-    this.statusMachine = status
-    this.lifecycle = lifecycle
-    this.connection = connection
-    this.dispatcher = dispatcher
     const { status$ } = status
     const ownStreams = new OwnStreams(dispatcher.run, status$)
     const nodeTags = new NodeTags(dispatcher)
-    this.tagParts = { dispatcher, ownStreams, nodeTags, allWanted: new Set(), status$, clock }
+    const tagParts: KeepTagsParts = { dispatcher, ownStreams, nodeTags, allWanted: new Set(), status$, clock }
     const known = new KnownMembers(status$, clock)
     const membershipParts = { run: dispatcher.run, ownStreams, known, status$, clock }
-    this.memberships = new SharedMemberships(membershipParts)
+    const memberships = new SharedMemberships(membershipParts)
+    const turns = new Turns()
+
+    this[PARTS] = { options, status, lifecycle, connection, dispatcher, turns, memberships, tagParts }
     this.lookup = lookupOf(
-      currentMembers(this.memberships.of({}), membershipParts, options.connections[0].timeout),
+      currentMembers(memberships.of({}), membershipParts, options.connections[0].timeout),
     )
     this.status$ = inSubscriberContext(status$)
     this.draining$ = inSubscriberContext(draining$)
 
     const signatures = { membership: 'options', nearest: 'options', self: '', drain: 'options' }
     guardCommands<Client>(this, { ...signatures, keepTags: 'tags, options', tags: 'set, remove', leave: '' })
-    this.close = warningOfCallback(this.close)
 
     const gaps = new Subject<Gap>()
     this.gaps$ = inSubscriberContext(gaps)
@@ -158,21 +164,22 @@ export class Client extends Commands {
    * the client has never had a map, it waits for the agent.
    *
    * An agent that has just restarted lists only itself until it has rejoined its cluster. So after a reconnect, alive
-   * members stay in the map for `rejoinGrace` ms even if the agent does not list them.
+   * members stay in the map for `rejoinGrace` ms even if the agent does not list them. This only happens if the map had
+   * a subscriber in the 5 s before the connection was lost.
    * @throws RangeError for a negative time; TypeError for an unknown option.
    * @example
    * membership().subscribe((members) => console.log(members.get('web-1')?.status))
    */
   readonly membership = (options: MembershipOptions = {}): Observable<ReadonlyMap<string, Member>> =>
-    this.memberships.of(options)
+    this[PARTS].memberships.of(options)
 
   /**
    * Resolves host names to alive members: `NODE.node.serf` is one member, and `VALUE.TAG.serf` is all members with this
    * tag, in random order. Case does not matter. It takes the same arguments as Node's `dns.lookup`, and passes all
    * other names on to it. The `hints` option has no effect on members.
    *
-   * It fails with `ENOTFOUND` if no alive member has the name. While the agent is down, and after the client has ended,
-   * it uses the last known members.
+   * It fails with `ENOTFOUND` if no alive member has the name. It uses the last known members while the agent is down
+   * or alone after a restart, and after the client has ended.
    * @example
    * http.get('http://api.role.serf:8080/health', { lookup }, (response) => console.log(response.statusCode))
    */
@@ -209,7 +216,9 @@ export class Client extends Commands {
     this.runSteps('self', selfOf).pipe(
       retry({
         delay: (error: unknown) =>
-          error instanceof TimeoutError && this.waitsForFirstConnect ? of('again') : throwError(() => error),
+          error instanceof TimeoutError && waitsForFirstConnect(this[PARTS])
+            ? of('again')
+            : throwError(() => error),
       }),
     )
 
@@ -235,7 +244,7 @@ export class Client extends Commands {
    * keepTags({ role: 'web', port: '8080' }).subscribe()
    */
   readonly keepTags = (tags: Tags | Observable<Tags>, options: KeepTagsOptions = {}): Observable<void> =>
-    keepTagsOf(this.tagParts, tags, options)
+    keepTagsOf(this[PARTS].tagParts, tags, options)
 
   /**
    * Sets and removes tags of the agent's own member, and emits `undefined` once they have changed. Nothing is sent
@@ -248,7 +257,7 @@ export class Client extends Commands {
    * tags({ role: 'web' }, ['draining']).subscribe()
    */
   override readonly tags = (set: Tags, remove: readonly string[] = []): Observable<void> =>
-    this.tagParts.nodeTags.change(set, remove)
+    this[PARTS].tagParts.nodeTags.change(set, remove)
 
   /**
    * Makes the agent leave its cluster and exit, which takes 1 to 4 s, and then ends this client as `close()` does. It
@@ -257,32 +266,31 @@ export class Client extends Commands {
    * @example
    * leave().subscribe(() => console.log('the agent has left'))
    */
-  override readonly leave = (): Observable<void> => this.lifecycle.leave(this.dispatcher.run)
+  override readonly leave = (): Observable<void> => this[PARTS].lifecycle.leave(this[PARTS].dispatcher.run)
 
   /**
    * Shuts the client down gracefully, then emits `undefined` and completes. Nothing happens until you subscribe.
    * 1. Streams, monitors, memberships and `keepTags` complete at once, so no new queries or events arrive.
-   * 2. The client waits until the queries that have arrived are answered or declined. A function that you have passed
-   *    to the {@link respond} operator may take as long as it needs. For any other answer, such as a call of
-   *    `event.respond()`, it waits up to 5 s from the query's arrival.
+   * 2. The client waits until the queries that have arrived are answered, for up to 5 s from their arrival. A function
+   *    that you have passed to {@link respond} or {@link parse} may take as long as it needs.
    * 3. From then on, new commands fail with the code `CLOSED`. The client closes when those in flight have ended.
    *
    * A second `drain` waits for the same shutdown. Unsubscribing does not stop it, but `close()` ends the client at
    * once.
-   * @param options.timeout Milliseconds after which the client closes in any case. `drain` then fails with a
-   *   `TimeoutError` that names the unfinished commands and answers. Default: no limit.
+   * @param options.timeout Milliseconds after which the client closes in any case. If that interrupts a command or
+   *   an answer, `drain` fails with a `TimeoutError` that names them. Default: no limit.
    * @example
    * process.on('SIGTERM', () => drain({ timeout: 20_000 }).subscribe({ error: console.error }))
    */
   // `drainTimeout` needs all arguments, to recognise `switchMap(client.drain)`.
-  readonly drain: DrainCommand = (...given: unknown[]) => this.lifecycle.drain(drainTimeout(given))
+  readonly drain: DrainCommand = (...given: unknown[]) => this[PARTS].lifecycle.drain(drainTimeout(given))
 
   /**
    * Ends the client at once. `stream`, `monitor`, `membership`, `keepTags`, `status$` and `gaps$` complete. Commands
    * and queries that are still waiting fail with `ConnectionError` (`CLOSED`), and so does any command or stream that
    * you subscribe to later. Calling it again does nothing.
    */
-  readonly close = (): void => this.lifecycle.close('close()');
+  readonly close = (): void => this[PARTS].lifecycle.close('close()');
 
   [Symbol.dispose](): void {
     this.close()
@@ -295,31 +303,33 @@ export class Client extends Commands {
 
   /** What `console.log` shows: addresses and status, but no key. */
   [Symbol.for('nodejs.util.inspect.custom')](): string {
-    return `Client { ${this.options.addressText}, ${this.statusMachine.current} }`
+    const { options, status } = this[PARTS]
+    return `Client { ${options.addressText}, ${status.current} }`
   }
 
   /** What `JSON.stringify` shows. */
   toJSON(): { addresses: readonly string[]; status: ClientStatus } {
-    return { addresses: this.options.addresses, status: this.statusMachine.current }
-  }
-
-  /** Whether the client has never been connected, and keeps trying because of `waitOnFirstConnect`. */
-  private get waitsForFirstConnect(): boolean {
-    const { current, wasEverReady } = this.statusMachine
-    const isTrying = current === 'connecting' || current === 'reconnecting'
-    return this.options.waitOnFirstConnect && !wasEverReady && isTrying
+    const { options, status } = this[PARTS]
+    return { addresses: options.addresses, status: status.current }
   }
 
   /** @internal */
   protected override run<T>(call: Call<T>): Observable<T> {
-    if (!call.oneAtATime) return this.dispatcher.run(call)
-    return this.dispatcher.runSteps(call.command, (run) => this.turns.take(run(call)))
+    const { dispatcher, turns } = this[PARTS]
+    if (!call.oneAtATime) return dispatcher.run(call)
+    return dispatcher.runSteps(call.command, (run) => turns.take(run(call)))
   }
 
   /** @internal */
   protected override runSteps<T>(command: string, steps: Steps<T>): Observable<T> {
-    return this.dispatcher.runSteps(command, steps)
+    return this[PARTS].dispatcher.runSteps(command, steps)
   }
+}
+
+/** Whether the client has never been connected, and keeps trying because of `waitOnFirstConnect`. */
+function waitsForFirstConnect({ options, status }: ClientParts): boolean {
+  const isTrying = status.current === 'connecting' || status.current === 'reconnecting'
+  return options.waitOnFirstConnect && !status.wasEverReady && isTrying
 }
 
 /**

@@ -10,8 +10,8 @@ import { checkExactName, shown } from '../support/arguments'
 /** Whether a query asks no node. It must not be sent, because an agent takes an empty list to mean all nodes. */
 export const asksNobody = ({ filterNodes }: QueryOptions): boolean => filterNodes?.length === 0
 
-/** Refuses wildcards as a shell has them, with which a query would silently ask nobody. */
-export function refuseWildcards({ filterNodes = [], filterTags = {} }: QueryOptions): void {
+/** With wildcards as a shell has them, a query would silently ask nobody. */
+export function checkWildcards({ filterNodes = [], filterTags = {} }: QueryOptions): void {
   for (const name of filterNodes)
     checkExactName(name, 'filterNodes', 'List the nodes, or select them with filterTags')
   for (const [tag, pattern] of Object.entries<string | undefined>(filterTags))

@@ -20,7 +20,7 @@ import type { Call, Run, Steps } from '../protocol/call'
 import { queryCall, type QueryOptions, type QueryResponse } from '../protocol/calls/queries'
 import { checkInteger, withDefaults } from '../support/arguments'
 import { askByName, encodedSize } from './ask-by-name'
-import { type Audience, audienceOf, refuseWildcards } from './audience'
+import { type Audience, audienceOf, checkWildcards } from './audience'
 import type { Answer } from './until'
 
 /** Which nodes `gather` asks, and how often. */
@@ -72,7 +72,7 @@ export function gatherOf(
   const bytes = payloadBytes(payload) ?? undefined
   const wholeCall = queryCall(name, bytes, given)
   const filterTags = { ...given.filterTags }
-  refuseWildcards(given)
+  checkWildcards(given)
   const question: Question = {
     broadcast: given.filterNodes ? undefined : wholeCall,
     byName: (filterNodes) => queryCall(name, bytes, { ...given, filterTags, filterNodes }),

@@ -1,9 +1,8 @@
-/** Makes the methods of a client or connection notice ignored arguments, and results that nobody uses. */
+/** Makes the methods of a client or connection refuse callbacks, and notice results that nobody uses. */
 import type { Observable } from 'rxjs'
-import { isPattern, isPlainObject } from '../support/arguments'
+import { isPlainObject } from '../support/arguments'
 import { Command } from '../support/command'
-import { methodNamed } from '../support/unsent'
-import { warnOnce } from '../support/warning'
+import { onAwaited } from '../support/unsent'
 
 type Method = (...given: unknown[]) => Observable<unknown>
 
@@ -15,12 +14,10 @@ type CommandName<T> = {
 /** The parameters of each method, as in `'name, payload'`. With `...` at the start, it takes any number. */
 export type Signatures<T> = Record<CommandName<T>, string>
 
-/** What somebody wants who passes an argument to one of these methods. */
+/** What somebody wants who passes members to one of these methods. */
 const INSTEAD: Readonly<Record<string, string>> = {
   members: 'To select members, write membersFiltered({ name, status, tags })',
   leave: 'It ends the agent that you are connected to. To remove another node, write forceLeave(node)',
-  stats: 'It describes the agent that you are connected to',
-  self: 'To get another member, write membersFiltered({ name })',
 }
 
 /** Replaces these methods of `target` with ones that check how they are called. */
@@ -32,51 +29,29 @@ export function guardCommands<T extends object>(target: T, signatures: Partial<S
 
 function guarded(name: string, parameters: string, method: Method): Method {
   const count = parameters.startsWith('...') ? Infinity : (parameters.match(/\w+/g)?.length ?? 0)
-  const known = methodNamed(name)
+  const usage = `${name}(${parameters})`
+  const instead = INSTEAD[name]
   return (...given) => {
-    if (given.length > count || typeof given.at(-1) === 'function')
-      refuseIgnored(name, parameters, count, given)
-    const command = Command.of(known, method(...given))
-    return given.length === 2 && isSignal(given) ? command.expectSubscription() : command
+    if (typeof given.at(-1) === 'function' && given.length <= count + 1)
+      throw new TypeError(
+        `${name} takes no callback: write ${usage}.subscribe(callback), or await firstValueFrom(${usage})`,
+      )
+    if (instead && selectsMembers(name, given)) throw new TypeError(`${name} takes no arguments. ${instead}`)
+    const call = { method: name }
+    // `process.on('SIGTERM', client.drain)` passes the signal and its number, and subscribes to nothing.
+    if (typeof given[1] === 'number' && isSignal(given[0])) onAwaited(call)
+    return Command.of(call, method(...given))
   }
 }
 
-function refuseIgnored(name: string, parameters: string, count: number, given: readonly unknown[]): void {
-  // As a callback of `switchMap` or of an array's `map`, a method gets a value and its index.
-  if (typeof given[1] === 'number') return
-  const call = `${name}(${parameters})`
-  if (given.some((each) => typeof each === 'function'))
-    throw new TypeError(
-      `${name} takes no callback: write ${call}.subscribe(callback), or await firstValueFrom(${call})`,
-    )
-  // `leave(member)` would end the wrong agent.
-  const isMemberToLeave = name === 'leave' && 'addr' in Object(given[0])
-  if (count === 0 && (looksIntended(given[0]) || isMemberToLeave))
-    throw new TypeError(`${name} takes no arguments. ${INSTEAD[name] ?? `Write ${call}`}`)
-  if (count > 0 && given.slice(count).some((each) => looksIntended(each) || isPlainObject(each)))
-    throw new TypeError(`${name} has got too many arguments: write ${call}`)
+/** Frameworks and operators pass several arguments, so only a single one counts, or those of `forceLeave`. */
+function selectsMembers(method: string, [first, ...more]: readonly unknown[]): boolean {
+  if (more.length > 0 && !(isPlainObject(more[0]) && 'prune' in more[0])) return false
+  if (typeof first === 'string') return !isSignal(first)
+  if (!isPlainObject(first)) return false
+  // `then` may pass on an event, the stats or a member. But `leave(member)` would end the wrong agent.
+  const isResult = 'type' in first || 'agent' in first || (method === 'members' && 'addr' in first)
+  return !isResult && ['name', 'node', 'status', 'tags'].some((key) => Reflect.get(first, key) !== undefined)
 }
 
-/** A name or a filter. Other values do no harm, such as the result of an earlier command that `then` passes on. */
-function looksIntended(value: unknown): boolean {
-  if (!Array.isArray(value) && !isPlainObject(value)) return typeof value === 'string' || isPattern(value)
-  const entries = Object.entries(value).filter(([, each]) => each !== undefined)
-  return entries.length > 0 && entries.every(isCriterion)
-}
-
-/** Whether a filter could have this entry. Results also have numbers, bytes or other objects. */
-const isCriterion = ([key, value]: [string, unknown]): boolean =>
-  /^(status|tags?)$/i.test(key) || ['string', 'boolean'].includes(typeof value) || isPattern(value)
-
-/** Whether these are the arguments of `process.on('SIGTERM', client.drain)`, which subscribes to nothing. */
-const isSignal = ([name, number]: readonly unknown[]): boolean =>
-  typeof number === 'number' && typeof name === 'string' && name.startsWith('SIG')
-
-/** For `close`, which must close whatever it is given. */
-export const warningOfCallback =
-  (close: () => void) =>
-  (...given: unknown[]): void => {
-    if (typeof given[0] === 'function')
-      warnOnce('close() takes no callback. It has finished when it returns.')
-    close()
-  }
+const isSignal = (name: unknown): boolean => typeof name === 'string' && /^SIG[A-Z\d]+$/.test(name)

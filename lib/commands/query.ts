@@ -2,13 +2,13 @@ import { asyncScheduler, EMPTY, scheduled, switchMap } from 'rxjs'
 import type { Payload } from '../payload'
 import type { Steps } from '../protocol/call'
 import { queryCall, type QueryOptions } from '../protocol/calls/queries'
-import { asksNobody, audienceOf, refuseWildcards } from './audience'
+import { asksNobody, audienceOf, checkWildcards } from './audience'
 import { type Answer, endConditionsOf, endingWhen } from './until'
 
 /** See `Commands.query`. The list of asked members is read only if a share of them, or everyone, has to respond. */
 export function queryOf(name: string, payload: Payload | undefined, options: QueryOptions): Steps<Answer> {
   const call = queryCall(name, payload, options)
-  refuseWildcards(options)
+  checkWildcards(options)
   const conditions = endConditionsOf(options)
   // If this completed within `subscribe`, `repeat()` would subscribe again and again, until the stack is full.
   if (asksNobody(options)) return () => scheduled([], asyncScheduler)

@@ -3,7 +3,6 @@ import { markUnsent } from '../errors'
 import { checkOptions, shown } from '../support/arguments'
 import { inSubscriberContext } from '../support/async-context'
 import { Command } from '../support/command'
-import { methodNamed } from '../support/unsent'
 import { returnedObservable } from '../support/returned'
 import { Connection } from './connection'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
@@ -25,12 +24,12 @@ type Use = (connection: Connection) => unknown
  * )
  */
 export function connect(options?: ConnectionOptions): Observable<Connection>
-/** Like `connect(use)`, for an async function that returns an Observable. It emits that Observable's values. */
-export function connect<T>(use: (connection: Connection) => PromiseLike<Observable<T>>): Observable<T>
-/** Like `connect(options, use)`, for an async function that returns an Observable. */
+/** Like `connect(use)`, for an async function. If that returns an Observable, this emits its values. */
+export function connect<T>(use: (connection: Connection) => PromiseLike<T | Observable<T>>): Observable<T>
+/** Like `connect(options, use)`, for an async function. */
 export function connect<T>(
   options: ConnectionOptions,
-  use: (connection: Connection) => PromiseLike<Observable<T>>,
+  use: (connection: Connection) => PromiseLike<T | Observable<T>>,
 ): Observable<T>
 /**
  * Connects to the default agent, and emits the values of the Observable or promise that `use` returns. The connection
@@ -65,12 +64,12 @@ export function connect(first: ConnectionOptions | Use = {}, second?: Use): Obse
   const connection$ = inSubscriberContext(openChannel(resolved)).pipe(
     map((channel) => new Connection(channel)),
   )
-  if (!use) return Command.of(methodNamed('connect'), connection$)
+  if (!use) return Command.of({ method: 'connect' }, connection$)
   const values$ = connection$.pipe(
     tap({ error: markUnsent }),
     closingAfter((connection: Connection) => valuesOf(use(connection))),
   )
-  return Command.of(methodNamed('connect'), values$)
+  return Command.of({ method: 'connect' }, values$)
 }
 
 function valuesOf(result: unknown): ObservableInput<unknown> {

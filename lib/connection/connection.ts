@@ -10,7 +10,7 @@ import { rawCall } from '../protocol/calls/raw'
 import type { Frame } from '../protocol/frame'
 import { Channel } from './channel'
 import { Commands } from '../commands/commands'
-import { guardCommands, warningOfCallback } from '../commands/mistakes'
+import { guardCommands } from '../commands/mistakes'
 import { nameInErrors, errorForCommand } from './connection-errors'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
 
@@ -44,7 +44,6 @@ export class Connection extends Commands {
       respond: 'id, payload',
       request: 'command, body',
     })
-    this.close = warningOfCallback(this.close)
   }
 
   get host(): string {

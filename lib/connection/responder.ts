@@ -5,14 +5,10 @@ import type { Responder, Run } from '../protocol/call'
 import { respondCall } from '../protocol/calls/queries'
 
 /**
- * - `closed`: the query takes no further answer, because it has one, is past its deadline or has lost its connection.
- * - `declined`: a subscriber has finished with the query, and will send nothing more.
- * - `open`: an answer may still follow. This one was too large or was cancelled, or `parse` has passed the query on.
+ * Called when an answer to a query begins. Returns a function to call at its end. `isFinal` says that the query takes
+ * no further answer, because it has one, is past its deadline or has lost its connection.
  */
-type AnswerOutcome = 'closed' | 'declined' | 'open'
-
-/** Called when an answer to a query begins. Returns a function to call at its end. */
-export type BeginAnswer = (query: QueryEvent) => (outcome: AnswerOutcome) => void
+export type BeginAnswer = (query: QueryEvent) => (isFinal: boolean) => void
 
 /** Answers the queries of a connection, and reports each answer to `beginAnswer`. */
 export function responderOf(run: Run, beginAnswer: BeginAnswer = () => () => undefined): Responder {
@@ -21,19 +17,19 @@ export function responderOf(run: Run, beginAnswer: BeginAnswer = () => () => und
       const answer$ = run(respondCall(query.id, payload))
       return defer(() => {
         const end = beginAnswer(query)
-        let outcome: AnswerOutcome = 'open'
+        let isFinal = false
         return answer$.pipe(
           tap({
-            next: () => (outcome = 'closed'),
-            error: (error: unknown) => (outcome = isTooLarge(error) ? 'open' : 'closed'),
-            finalize: () => end(outcome),
+            next: () => (isFinal = true),
+            error: (error: unknown) => (isFinal = !isTooLarge(error)),
+            finalize: () => end(isFinal),
           }),
         )
       })
     },
     hold(query) {
       const end = beginAnswer(query)
-      return (passedOn = false) => end(passedOn ? 'open' : 'declined')
+      return () => end(false)
     },
   }
 }

@@ -5,6 +5,7 @@
 import { channel, tracingChannel } from 'node:diagnostics_channel'
 import { Observable, type Observer, type Subscriber, type TeardownLogic } from 'rxjs'
 import { subscribeInContext } from '../support/async-context'
+import { expectWrite } from '../support/unsent'
 import type { Call } from '../protocol/call'
 
 /**
@@ -69,9 +70,12 @@ export function traced<T>(
   address: () => string,
   subscribe: (observer: Observer<T>) => TeardownLogic,
 ): Observable<T> {
-  return new Observable((subscriber) =>
-    listening() ? traceCall(call, address, subscribe, subscriber) : subscribeInContext(subscriber, subscribe),
-  )
+  return new Observable((subscriber) => {
+    subscriber.add(expectWrite(call.command))
+    return listening()
+      ? traceCall(call, address, subscribe, subscriber)
+      : subscribeInContext(subscriber, subscribe)
+  })
 }
 
 function traceCall<T>(

@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { nextTurn } from '../support/next-turn'
+import { writeAtExit } from '../support/unsent'
 import { encodeAll, type WireValue } from '../protocol/writer'
 
 /** A request that has not been written yet. */
@@ -12,7 +13,7 @@ export interface Unwritten {
 
 /**
  * Writes all requests of one turn of the event loop together, because each write is slow, however few bytes it has.
- * Requests wait here until the socket is open.
+ * Requests wait here until the socket is open. If it is, they are also written when the process exits.
  */
 export class WriteQueue {
   private waiting: Unwritten[] = []
@@ -22,7 +23,10 @@ export class WriteQueue {
   constructor(private readonly mayHaveEnded: () => boolean) {}
 
   add(request: Unwritten): void {
-    if (this.socket && this.waiting.length === 0) nextTurn(this.flushAfterReading)
+    if (this.socket && this.waiting.length === 0) {
+      nextTurn(this.flushAfterReading)
+      writeAtExit().add(this.flush)
+    }
     this.waiting.push(request)
   }
 
@@ -38,6 +42,7 @@ export class WriteQueue {
   private readonly flushAfterReading = (): void => (this.mayHaveEnded() ? nextTurn(this.flush) : this.flush())
 
   private readonly flush = (): void => {
+    writeAtExit().delete(this.flush)
     const requests = this.waiting
     this.waiting = []
     const messages: WireValue[] = []

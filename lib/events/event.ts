@@ -123,10 +123,10 @@ export type EventOfType<E extends { type: string }, T extends string> = E extend
 export interface SendAnswer {
   (payload?: Payload): Observable<void>
   /**
-   * Makes `drain()` wait until the returned function is called. Unless that gets `true`, the subscriber has then
-   * finished with the query. Keep the name, because the operator that calls this may be from another version of serfx.
+   * Makes `drain()` wait until the returned function is called. Keep the name, because the operator that calls this may
+   * be from another version of serfx.
    */
-  readonly hold: () => (passedOn?: boolean) => void
+  readonly hold: () => () => void
 }
 
 /**

@@ -40,18 +40,16 @@ export function ofMember<
 /**
  * Keeps only the user events with one of these names. It works in clients and in handler scripts, and ends when its
  * source does. It has no state, even if a RegExp has the `g` or `y` flag.
- * @param name The exact name, a RegExp that matches anywhere in it, or a function that returns whether a name matches.
- *   Default: every user event.
- * @param more More names or RegExps.
- * @throws TypeError for anything else, and for a name with a `*`, which is not a wildcard.
+ * @param names Exact names, or RegExps that match anywhere in a name. Or one function that returns whether a name
+ *   matches. Default: every user event.
+ * @throws TypeError for anything else.
  * @example
  * events$.pipe(ofUser('deploy')).subscribe((event) => deploy(event.text))
  */
 export function ofUser<E extends { type: string; name?: string } = CommonEvent>(
-  name?: NameMatcher,
-  ...more: MoreNames
+  ...names: [name?: NameMatcher | undefined, ...more: MoreNames]
 ): OperatorFunction<E, EventOfType<E, 'user'>> {
-  return filterByName('ofUser', 'user', [name, ...more])
+  return filterByName('ofUser', 'user', names)
 }
 
 /**
@@ -60,10 +58,9 @@ export function ofUser<E extends { type: string; name?: string } = CommonEvent>(
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()
  */
 export function ofQuery<E extends { type: string; name?: string } = CommonEvent>(
-  name?: NameMatcher,
-  ...more: MoreNames
+  ...names: [name?: NameMatcher | undefined, ...more: MoreNames]
 ): OperatorFunction<E, EventOfType<E, 'query'>> {
-  return filterByName('ofQuery', 'query', [name, ...more])
+  return filterByName('ofQuery', 'query', names)
 }
 
 /**

@@ -15,8 +15,7 @@ import type { SerfError } from '../errors'
 import { checkOptions, shown } from '../support/arguments'
 import { returnedObservable } from '../support/returned'
 import { messageOf } from '../support/system-error'
-import { isQueryScript, warn } from '../support/warning'
-import { ANSWER } from './event'
+import { failScript, warn } from '../support/warning'
 import { HeldQueries } from './held-queries'
 import { type DataOf, type Message, type Outcome, type Parser, readerOf } from './parser'
 
@@ -53,9 +52,9 @@ export function parse<M extends Message, P extends Parser<M>>(
   const read = readerOf<M>(parser, 'the parser of parse')
   const warnRarely = rareWarnings()
   const warnOfPayload: NonNullable<ParseOptions<M>['onError']> = (error, message) => {
-    warnRarely(`${error.message}. It is skipped; pass onError to see every bad message`)
-    // The agent would send the warning as the script's answer, unless the script fails.
-    if (isQueryScript() && 'respond' in message && !(ANSWER in message)) process.exitCode = 1
+    if (process.env['SERF_EVENT'] === 'query' && 'environment' in message)
+      failScript(`parse: ${error.message}.`)
+    else warnRarely(`${error.message}. It is skipped; pass onError to see every bad message`)
   }
   const { onError = warnOfPayload } = checkOptions(options, { onError: true }, 'the options of parse')
   if (typeof onError !== 'function')
@@ -80,7 +79,7 @@ export function parse<M extends Message, P extends Parser<M>>(
         mergeMap(([message, outcome]) =>
           defer(() =>
             outcome.error ? skip(message, outcome.error) : [withData(message, outcome.data as DataOf<P>)],
-          ).pipe(finalize(() => held.release(message, { passedOn: !outcome.error }))),
+          ).pipe(finalize(() => held.release(message))),
         ),
         finalize(() => held.releaseAll()),
       )

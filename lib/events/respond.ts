@@ -16,7 +16,7 @@ import type { SerfError } from '../errors'
 import { isPayload, type Payload } from '../payload'
 import { codeOf } from '../support/system-error'
 import { returnedObservable } from '../support/returned'
-import { isQueryScript, warnOnce } from '../support/warning'
+import { warnOnce } from '../support/warning'
 import { ANSWER, type SendAnswer } from './event'
 
 /** An event that can be answered: a query from a stream or a script. */
@@ -157,8 +157,7 @@ function inputOf(given: unknown): ObservableInput<unknown> {
   const observable = returnedObservable(given)
   if (observable) return observable
   if (isPlainObject(given)) return [given]
-  // The warning would become a part of a script's answer.
-  if (hasSeveralParts(given) && !isQueryScript())
+  if (hasSeveralParts(given))
     warnOnce(
       'respond sends only the first value of a list or a stream. Return one string, such as JSON.stringify(list), ' +
         'or text(stream) with text from node:stream/consumers.',

@@ -1,7 +1,7 @@
 import { defer } from 'rxjs'
 import { shown } from '../support/arguments'
 import { Command } from '../support/command'
-import { methodNamed } from '../support/unsent'
+import { expectBeforeExit } from '../support/unsent'
 import { isPayload, type Payload, payloadText } from '../payload'
 import { eventLtime, eventName, eventType, scriptContext } from './environment'
 import { parseMemberLines } from './member-lines'
@@ -25,16 +25,18 @@ export async function readEvent({ env, readStdin, answer }: Script): Promise<Scr
   const payload = withoutNewline(await readStdin())
   const event = { name, ltime, payload, text: payloadText(payload), ...context }
   if (type === 'user') return { type, ...event }
+  const call = { method: 'respond' }
   return {
     type,
     ...event,
     respond(response: Payload = '') {
       if (!isPayload(response))
         throw new TypeError(`an answer must be a string or a Uint8Array, not ${shown(response)}`)
+      expectBeforeExit(call)
       return Command.of(
-        methodNamed('respond'),
+        call,
         defer(() => answer(response)),
-      ).expectSubscription()
+      )
     },
   }
 }

@@ -4,6 +4,7 @@
  */
 import { types } from 'node:util'
 import type { Subscribable } from 'rxjs'
+import { warnOnce } from './warning'
 
 /** The longest time that a Node timer can hold, in ms. */
 export const MAX_TIMEOUT = 2 ** 31 - 1
@@ -86,13 +87,14 @@ export function checkNonEmpty(value: unknown, what: string): string {
 }
 
 /**
- * Refuses `web-*` where names are compared exactly, because it would never match. Among other unusual characters, a
- * `*` counts as a part of the name.
+ * Warns of `web-*` where names are compared exactly. Serf allows a `*` in a name, so this is no error.
  * @param instead What to write.
  */
 export function checkExactName(name: string, what: string, instead: string): string {
-  if (!name.includes('*') || /[^\w\s.:/*-]/.test(name)) return name
-  throw new TypeError(`${what} compares names exactly, so the * in ${shown(name)} is no wildcard. ${instead}`)
+  // Among other unusual characters, a `*` is clearly a part of the name.
+  if (name.includes('*') && !/[^\w\s.:/*-]/.test(name))
+    warnOnce(`${what} compares names exactly, so the * in ${shown(name)} is no wildcard. ${instead}.`, what)
+  return name
 }
 
 export function checkOneOf<T extends string>(value: T, words: readonly T[], what: string): T {

@@ -1,13 +1,6 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- RxJS 7 has no other way than `lift` to follow a `pipe` */
 import { Observable, type Operator, type Subscription } from 'rxjs'
-import {
-  expectSubscription,
-  type Method,
-  type MethodCall,
-  methodNamed,
-  onCreated,
-  onSubscribed,
-} from './unsent'
+import { type MethodCall, onAwaited, onCreated, onSubscribed } from './unsent'
 
 /**
  * An Observable that behaves exactly like its source, but notices if it is never subscribed, as in
@@ -21,21 +14,14 @@ export class Command<T> extends Observable<T> {
     super()
   }
 
-  static of<T>(method: Method, source$: Observable<T>): Command<T> {
-    const call = { method, subscribed: false }
+  static of<T>(call: MethodCall, source$: Observable<T>): Command<T> {
     onCreated(call)
     return new Command(source$, call)
   }
 
   /** For an Observable that exists whether or not a program wants it. It only counts as used once it is piped. */
   static constant<T>(name: `${string}$`, source$: Observable<T>): Command<T> {
-    return new Command(source$, { method: methodNamed(name), subscribed: false })
-  }
-
-  /** Warns unless the command is subscribed within a second. */
-  expectSubscription(): this {
-    expectSubscription(this.call)
-    return this
+    return new Command(source$, { method: name })
   }
 
   /**
@@ -43,7 +29,7 @@ export class Command<T> extends Observable<T> {
    * would resolve with its value, and no longer with the command.
    */
   get then(): undefined {
-    expectSubscription(this.call)
+    onAwaited(this.call)
     return undefined
   }
 

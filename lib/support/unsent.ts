@@ -1,103 +1,128 @@
-/** Decides when a command that has sent nothing is a mistake, and warns of it. */
+/** Warns of commands that were not sent. docs/mistakes.md lists the four cases. */
 import { nextTurn } from './next-turn'
 import { warnAtExit, warnOnce } from './warning'
 
-/** How long a command that looks forgotten may still be subscribed without a warning, in ms. */
-const DELAY = 1_000
-/** A program may prepare any other command and never need it. These are only made for their effect. */
-const WITH_EFFECT = new Set([
+/** How long a command with an effect may still be subscribed after `await`, in ms. */
+const AFTER_AWAIT = 1_000
+/** How long a query's answers may wait for their turn, in ms. */
+const AFTER_QUERY = 5_000
+
+/** The commands that change something, as the wire names them. */
+const CHANGES = new Set([
   'event',
   'tags',
-  'keepTags',
   'join',
-  'forceLeave',
-  'installKey',
-  'useKey',
-  'removeKey',
+  'force-leave',
+  'leave',
+  'install-key',
+  'use-key',
+  'remove-key',
 ])
+const methodOf = (command: string): string => command.replace(/-\w/, (end) => end.slice(1).toUpperCase())
+const WITH_EFFECT = new Set([...Array.from(CHANGES, methodOf), 'keepTags', 'drain', 'respond'])
 
-/** What is known about one method, for all clients and connections together. */
-export interface Method {
-  readonly name: string
-  readonly hasEffect: boolean
-  /** When it was first called; `Infinity` once any call of it has been subscribed. */
-  ignoredSince: number | undefined
-}
-
-/** One call of a method. The commands that `pipe` makes from it share this object. */
+/** One call of a method. The commands that `pipe` makes from it share this object, and so do a query's answers. */
 export interface MethodCall {
-  readonly method: Method
-  subscribed: boolean
+  readonly method: string
+  subscribed?: true
+  /** Whether it is counted in `expected`. */
+  isExpected?: true
+  timer?: NodeJS.Timeout
 }
 
-const methods = new Map<string, Method>()
-
-export function methodNamed(name: string): Method {
-  const method = methods.get(name) ?? { name, hasEffect: WITH_EFFECT.has(name), ignoredSince: undefined }
-  methods.set(name, method)
-  return method
+/** What all copies of serfx in a process know together. `serfx/handler` is such a copy. */
+interface ProcessState {
+  /** The method of the latest command. */
+  created?: string
+  subscribed?: true
+  /** For each method, how many calls must be subscribed before the process exits. */
+  readonly expected: Map<string, number>
+  /** The commands of `CHANGES` that have been subscribed, and not written yet. */
+  readonly unwritten: Set<string>
+  /** Functions that write what is waiting for an open socket. */
+  readonly writeAtExit: Set<() => void>
 }
 
-/** The calls that should be subscribed at once, each with the timer of its warning. */
-const expected = new Map<MethodCall, NodeJS.Timeout>()
-/** The latest call, unless any command has been subscribed since. */
-let latest: MethodCall | undefined
-/** A method with an effect that was subscribed in this turn of the event loop, and so cannot have been sent yet. */
-let unwritten: string | undefined
-let anySubscribed = false
-let watchesExit = false
+const STATE = Symbol.for('serfx.unsent')
+let known: ProcessState | undefined
 
-export function onCreated(call: MethodCall): void {
-  if (!watchesExit) process.once('exit', onExit)
-  watchesExit = true
-  latest = call
-  const { method } = call
-  if (!method.hasEffect || method.ignoredSince === Infinity) return
-  // A service never exits, so a bare `client.event('tick')` is noticed when it comes again.
-  method.ignoredSince ??= Date.now()
-  if (Date.now() - method.ignoredSince > DELAY) expectSubscription(call)
+function state(): ProcessState {
+  return (known ??= (Reflect.get(process, STATE) as ProcessState | undefined) ?? watchExit())
+}
+
+function watchExit(): ProcessState {
+  const value: ProcessState = { expected: new Map(), unwritten: new Set(), writeAtExit: new Set() }
+  Object.defineProperty(process, STATE, { value })
+  process.once('exit', (status) => onExit(value, status))
+  return value
+}
+
+function onExit(
+  { created, subscribed, expected, unwritten, writeAtExit }: ProcessState,
+  status: number,
+): void {
+  for (const write of writeAtExit) write()
+  for (const [method, count] of expected) if (count > 0) warnAtExit(neverSubscribed(method))
+  if (status !== 0) return
+  if (created && !subscribed) warnAtExit(neverSubscribed(created))
+  for (const method of Array.from(unwritten, methodOf))
+    warnAtExit(`${method}() was not sent, because the process has exited first. Write ${awaited(method)}.`)
+}
+
+export function onCreated({ method }: MethodCall): void {
+  state().created = method
 }
 
 export function onSubscribed(call: MethodCall): void {
-  call.subscribed = anySubscribed = true
-  latest = undefined
-  if (expected.size > 0) {
-    clearTimeout(expected.get(call))
-    expected.delete(call)
-  }
-  const { method } = call
-  if (!method.hasEffect) return
-  method.ignoredSince = Infinity
-  if (unwritten === undefined) nextTurn(() => (unwritten = undefined))
-  unwritten = method.name
+  if (call.subscribed) return
+  call.subscribed = state().subscribed = true
+  if (call.isExpected) count(call, -1)
+  if (call.timer) clearTimeout(call.timer)
 }
 
-/** Warns unless the call is subscribed within a second. */
-export function expectSubscription(call: MethodCall): void {
-  if (call.subscribed || expected.has(call)) return
-  const timer = setTimeout(() => {
-    expected.delete(call)
-    warnOnce(neverSubscribed(call))
-  }, DELAY)
-  expected.set(call, timer)
+export function onAwaited(call: MethodCall): void {
+  expectBeforeExit(call)
+  if (WITH_EFFECT.has(call.method)) expectWithin(AFTER_AWAIT, call)
+}
+
+export const onAnswerCreated = (call: MethodCall): void => expectWithin(AFTER_QUERY, call)
+
+export function expectBeforeExit(call: MethodCall): void {
+  if (call.subscribed || call.isExpected) return
+  call.isExpected = true
+  count(call, 1)
+}
+
+function count({ method }: MethodCall, change: number): void {
+  const { expected } = state()
+  expected.set(method, (expected.get(method) ?? 0) + change)
+}
+
+function expectWithin(delay: number, call: MethodCall): void {
+  if (call.subscribed || call.timer) return
+  call.timer = setTimeout(() => warnOnce(neverSubscribed(call.method)), delay)
   // In jsdom, a timer is a number.
-  ;(timer as Partial<NodeJS.Timeout>).unref?.()
+  ;(call.timer as Partial<NodeJS.Timeout>).unref?.()
 }
 
-function onExit(status: number): void {
-  for (const call of expected.keys()) warnAtExit(neverSubscribed(call))
-  if (status !== 0) return
-  if (latest && (!anySubscribed || latest.method.hasEffect)) warnAtExit(neverSubscribed(latest))
-  if (unwritten !== undefined)
-    warnAtExit(
-      `${unwritten}() was not sent, because the process has exited first. Write ${awaited(unwritten)}.`,
-    )
+/** Called when a command begins. Returns a function to call at its end, if there is a need. */
+export function expectWrite(command: string): (() => void) | undefined {
+  if (!CHANGES.has(command)) return undefined
+  state().unwritten.add(command)
+  // `close()` may end the command just before `process.exit`. Its error is then never printed.
+  let isFirstTurn = true
+  nextTurn(() => (isFirstTurn = false))
+  return () => (isFirstTurn ? nextTurn(() => onWritten(command)) : onWritten(command))
 }
+
+export const onWritten = (command: string): void => void state().unwritten.delete(command)
+
+export const writeAtExit = (): Set<() => void> => state().writeAtExit
 
 const awaited = (method: string): string =>
   `await firstValueFrom(${method}(…)), with firstValueFrom from rxjs`
 
-function neverSubscribed({ method: { name } }: MethodCall): string {
+function neverSubscribed(name: string): string {
   const problem = 'has done nothing, because nobody has subscribed to it'
   if (name.endsWith('$')) return `${name} ${problem}: end its pipeline with .subscribe().`
   return (

@@ -1,21 +1,36 @@
+import { fstatSync } from 'node:fs'
+
 /** For mistakes and troubles that must not end a program. `node --disable-warning=SerfxWarning` turns these off. */
 const TYPE = 'SerfxWarning'
 
 const printed = new Set<string>()
 
-export const warn = (message: string): void => process.emitWarning(message, TYPE)
+export function warn(message: string): void {
+  if (!stderrIsAnswer()) process.emitWarning(message, TYPE)
+}
 
-/** Every message is remembered, so it must not contain text from the network. */
-export function warnOnce(message: string): void {
-  if (!printed.has(message)) warn(message)
-  printed.add(message)
+/** @param key Is remembered for ever, so it must not contain text from the network. */
+export function warnOnce(message: string, key = message): void {
+  if (!printed.has(key)) warn(message)
+  printed.add(key)
 }
 
 /** Like `warnOnce`, for a listener of `exit`. `emitWarning` would wait for a next tick, which never comes. */
 export function warnAtExit(message: string): void {
-  if (!printed.has(message)) process.emit('warning', Object.assign(new Error(message), { name: TYPE }))
+  if (!printed.has(message) && !stderrIsAnswer())
+    process.emit('warning', Object.assign(new Error(message), { name: TYPE }))
   printed.add(message)
 }
 
-/** Whether an agent has started this process for a query. It then sends stderr as a part of the answer. */
-export const isQueryScript = (): boolean => process.env['SERF_EVENT'] === 'query'
+/** Makes a script fail, so that the agent logs an error and sends no answer. */
+export function failScript(message: string): void {
+  process.exitCode = 1
+  process.emitWarning(message, TYPE)
+}
+
+/** An agent sends a script's stderr as a part of its answer, unless that goes to a file or a terminal. */
+function stderrIsAnswer(): boolean {
+  if (process.env['SERF_EVENT'] !== 'query') return false
+  const stderr = fstatSync(2)
+  return !stderr.isFile() && !stderr.isCharacterDevice()
+}

@@ -21,15 +21,12 @@ import type { EventFilter } from '../protocol/calls/events'
 import { isEventFilter } from './cluster/events'
 import { type AgentFaults, checkedEnding, type Ending } from './server/faults'
 import type { QueryHandler, UserEventHandler } from './cluster/handlers'
-import { refuseIgnored } from './ignored-argument'
 import { gossipAddress, withPort } from './members'
 import { AgentNode } from './cluster/node'
 import { resolveTestAgentOptions, type TestAgentOptions } from './options'
 import { type CapturedAnswer, queryRefusal } from './cluster/pending-query'
 import { AgentServer } from './server/server'
 import type { ReceivedRequest } from './server/session'
-
-const ONE_MEMBER = 'call it once for each member'
 
 /** How a {@link TestAgent} restarts. */
 export interface RestartOptions {
@@ -121,9 +118,7 @@ export class TestAgent {
    * `member-update`. Missing fields keep their value, or get a default. The `status` is always `alive` afterwards.
    * @throws TypeError or RangeError for a field that does not exist, or has a value that no member can have.
    */
-  join(member: Partial<Member>): void
-  join(member: Partial<Member>, another?: unknown): void {
-    refuseIgnored(another, 'object', 'join', ONE_MEMBER)
+  join(member: Partial<Member>): void {
     this.node.wholeCluster.join(this.node.memberFrom(member))
   }
 
@@ -131,9 +126,7 @@ export class TestAgent {
    * Makes a member fail: `member-failed`.
    * @throws RangeError for a name that the agent does not know, and for the agent's own.
    */
-  fail(name: string): void
-  fail(name: string, another?: unknown): void {
-    refuseIgnored(another, 'string', 'fail', ONE_MEMBER)
+  fail(name: string): void {
     this.node.wholeCluster.change('member-failed', { ...this.otherMember(name), status: 'failed' })
   }
 
@@ -141,9 +134,7 @@ export class TestAgent {
    * Makes a member leave: `member-leave`.
    * @throws RangeError for a name that the agent does not know, and for the agent's own.
    */
-  leave(name: string): void
-  leave(name: string, another?: unknown): void {
-    refuseIgnored(another, 'string', 'leave', ONE_MEMBER)
+  leave(name: string): void {
     this.node.wholeCluster.change('member-leave', { ...this.otherMember(name), status: 'left' })
   }
 
@@ -165,9 +156,7 @@ export class TestAgent {
    * Makes the agent forget a member: `member-reap`.
    * @throws RangeError for a name that the agent does not know, and for the agent's own.
    */
-  reap(name: string): void
-  reap(name: string, another?: unknown): void {
-    refuseIgnored(another, 'string', 'reap', ONE_MEMBER)
+  reap(name: string): void {
     this.node.wholeCluster.change('member-reap', this.otherMember(name))
   }
 
@@ -285,9 +274,7 @@ export class TestAgent {
    * Sends the events that the agent still holds back, and resolves when everything has been sent. The code under test
    * may not have handled it yet, so wait for what that code does.
    */
-  drained(): Promise<void>
-  async drained(...ignored: unknown[]): Promise<void> {
-    refuseIgnored(ignored[0], 'function', 'drained', 'write await agent.drained()')
+  async drained(): Promise<void> {
     this.node.batch.flush()
     await Promise.all([...this.server.clients].map((client) => client.drained()))
   }
@@ -308,18 +295,7 @@ export class TestAgent {
    * Ends the agent: its connections, its timers and its port. `restart` starts it again; a second `stop` does nothing.
    * Rejects when a handler of `onQuery` or `onUserEvent` has thrown, with the first such error as `cause`.
    */
-  stop(): Promise<void>
-  async stop(...ignored: unknown[]): Promise<void> {
-    refuseIgnored(ignored[0], 'function', 'stop', 'write await agent.stop()')
-    // Any other string may be the name of a signal.
-    if (ignored[0] !== this.name && this.node.wholeCluster.members.has(ignored[0] as string)) {
-      refuseIgnored(
-        ignored[0],
-        'string',
-        'stop',
-        'it ends the agent itself. For a member, call fail or leave',
-      )
-    }
+  async stop(): Promise<void> {
     // Otherwise, the restart would open the port again afterwards. Its caller gets its error.
     if (this.restarting) await this.restarting.catch(() => undefined)
     this.node.stop()
@@ -354,9 +330,7 @@ export class TestAgent {
    * Brings the cluster back after `restart({ alone: true })`: clients get a `member-join` for its members. Does nothing
    * if the agent is not alone.
    */
-  rejoin(): void
-  rejoin(...ignored: unknown[]): void {
-    refuseIgnored(ignored[0], 'string', 'rejoin', 'it brings back all members. For one, call join({ name })')
+  rejoin(): void {
     this.node.rejoin()
   }
 

@@ -61,6 +61,12 @@ describe('the types of a connection', () => {
     expectTypeOf(connect((one) => one.members())).toEqualTypeOf<Observable<Member[]>>()
     expectTypeOf(connect({ port: 1 }, (one) => one.members())).toEqualTypeOf<Observable<Member[]>>()
     expectTypeOf(connect({}, () => Promise.resolve(1))).toEqualTypeOf<Observable<number>>()
+    expectTypeOf(connect((one) => Promise.resolve(one.members()))).toEqualTypeOf<Observable<Member[]>>()
+    const pair$: Observable<[string, number]> = connect(async ({ port }) => [
+      'a',
+      await Promise.resolve(port),
+    ])
+    expect(pair$).toBeDefined()
     expectTypeOf(connect({}, () => ['a'])).toEqualTypeOf<Observable<string>>()
   })
 

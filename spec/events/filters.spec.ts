@@ -66,6 +66,13 @@ describe('a filter of events', () => {
   })
 })
 
+it('a wrapper can pass on the parameters of ofUser or ofQuery', () => {
+  const wrapper = (...given: Parameters<typeof ofQuery>) => ofQuery(...given)
+  expect(observe(from([queryEvent('a'), queryEvent('b')]).pipe(wrapper('b'))).values).toMatchObject([
+    { name: 'b' },
+  ])
+})
+
 describe('a name', () => {
   const matched = (names: readonly string[], name?: NameMatcher) =>
     observe(from(names.map((one) => queryEvent(one))).pipe(ofQuery(name))).values.map((event) => event.name)

@@ -281,14 +281,16 @@ describe('drain with parse', () => {
     await drained.ends()
   })
 
-  it('does not wait for a bad query, which onError can answer', async () => {
+  it('waits for a bad query until onError has answered it, or for 5 s', async () => {
     const skipped = await draining('x', (queries$) =>
       queries$.pipe(parse(Deploy, { onError: () => undefined })),
     )
+    expect(skipped.drained.ended).toBe(false)
+    await skipped.clock.pass(5_000)
     expect(skipped.drained.completed).toBe(true)
     const told = await draining('x', (queries$) =>
       queries$.pipe(parse(Deploy, { onError: ({ code }, query) => query.respond(code) })),
     )
-    expect(told.answers()).toEqual(['INVALID_PAYLOAD'])
+    expect([told.answers(), told.drained.completed]).toEqual([['INVALID_PAYLOAD'], true])
   })
 })

@@ -1,27 +1,36 @@
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runHandler } from 'serfx/testing'
 import { packedFolder } from '../support/run/packed'
 
 /** Runs a script for the query `deploy`, as an agent would. */
-function run(body: string, payload = '') {
+function run(body: string, payload = '', redirect = '') {
   const file = join(mkdtempSync(join(packedFolder(), 'script-')), 'script.mjs')
   writeFileSync(file, `import { events$, ofQuery, parse, respond } from 'serfx/handler'\n${body}`)
-  return runHandler(`'${process.execPath}' '${file}'`, { type: 'query', name: 'deploy', payload })
+  return runHandler(`'${process.execPath}' '${file}' ${redirect}`, { type: 'query', name: 'deploy', payload })
 }
 
 it.concurrent.each([
   ["events$.pipe(ofQuery('deploy'), respond(() => 'ok'))", 'events$ has done nothing'],
   ["events$.subscribe((query) => query.respond('ok'))", 'respond() has done nothing'],
   ["events$.subscribe(async (query) => await query.respond('ok'))", 'respond() has done nothing'],
-])('a script that forgets to subscribe says so: %s', async (body, warning) => {
-  expect((await run(body)).output).toContain(warning)
-})
+])(
+  'a script that forgets to subscribe says so in its log, and not in its answer: %s',
+  async (body, warning) => {
+    const log = join(mkdtempSync(join(packedFolder(), 'log-')), 'log')
+    const [plain] = await Promise.all([run(body), run(body, '', `2>>'${log}'`)])
+    expect([plain.reason, plain.output]).toEqual(['NO_OUTPUT', ''])
+    expect(readFileSync(log, 'utf8')).toContain(warning)
+  },
+)
 
 it.concurrent.each([
   ["console.log('ok')", 'ok\n'],
   ["events$.pipe(respond(() => ['first', 'second'])).subscribe()", 'first'],
   ["events$.subscribe((query) => query.respond('ok').subscribe())", 'ok'],
+  ["events$.subscribe((query) => [query.respond('no'), query.respond('yes')][1].subscribe())", 'yes'],
+  ["events$.pipe(ofQuery('deploy', 'a*'), respond(() => 'ok')).subscribe()", 'ok'],
+  ["const unused$ = events$.pipe(ofQuery()); console.log('disabled')", 'disabled\n'],
 ])('no warning gets into the answer of: %s', async (body, answer) => {
   expect((await run(body)).answer?.text).toBe(answer)
 })

@@ -5,7 +5,7 @@ import { Agent, createServer, get, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { firstValueFrom, from } from 'rxjs'
-import { type Client, createClient } from 'serfx'
+import { type Client, createClient, type SerfError } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
 import { thrown } from '../support/observe/thrown'
@@ -224,28 +224,48 @@ describe('lookup while the agent is away', () => {
     virtual.close()
   })
 
-  it('finds members that a restarted agent does not list yet, although nobody has looked for a while', async () => {
-    const { agent: restarted, client: virtual, clock } = virtualClient()
-    const member = (Name: string, last: number) => ({
-      Name,
-      Status: 'alive',
-      Addr: Buffer.of(10, 0, 0, last),
-    })
-    const lists = (...Members: ReturnType<typeof member>[]) =>
-      restarted.answers.set('members', () => ({ body: { Members } }))
-    const found = promisify(virtual.lookup)
-    lists(member('own', 1), member('db', 2))
-    expect(await found('db.node.serf')).toEqual({ address: '10.0.0.2', family: 4 })
-    await clock.pass(5_000)
-    lists(member('own', 3))
+  /** A client that has looked up `db` among these members, and has then been unused for a while. */
+  async function afterPause(names: string[], pause: number) {
+    const setUp = virtualClient()
+    const lists = (...listed: string[]) => {
+      const Members = listed.map((Name) => ({
+        Name,
+        Status: 'alive',
+        Addr: Buffer.of(10, 0, 0, listed.length),
+      }))
+      setUp.agent.answers.set('members', () => ({ body: { Members } }))
+    }
+    const found = (name: string) =>
+      promisify(setUp.client.lookup)(`${name}.node.serf`).then(
+        ({ address }) => address,
+        (error: unknown) => (error as SerfError).code,
+      )
+    lists(...names)
+    await found('db')
+    await setUp.clock.pass(pause)
+    return { ...setUp, lists, found }
+  }
+
+  it('finds the last known members for as long as a restarted agent is alone', async () => {
+    const { agent: restarted, clock, lists, found } = await afterPause(['own', 'db'], 30_000)
+    lists('own')
     restarted.drop()
-    await clock.pass(5_000)
-    expect(await found('db.node.serf')).toEqual({ address: '10.0.0.2', family: 4 })
-    expect(await found('own.node.serf')).toEqual({ address: '10.0.0.3', family: 4 })
-    // Alone for longer than `rejoinGrace`, the agent is believed.
-    await clock.pass(5_200)
-    await expect(found('db.node.serf')).rejects.toMatchObject({ code: 'ENOTFOUND' })
-    virtual.close()
+    for (const pause of [5_000, 30_000, 600_000]) {
+      await clock.pass(pause)
+      expect([await found('db'), await found('own')]).toEqual(['10.0.0.2', '10.0.0.1'])
+    }
+    lists('own', 'web')
+    await clock.pass(2_000)
+    expect(await found('db')).toBe('ENOTFOUND')
+  })
+
+  it.each([
+    [['own', 'db', 'web'], '10.0.0.3'],
+    [['own', 'db'], 'ENOTFOUND'],
+  ])('after an idle time in which %j have become one member, gives %s', async (names, expected) => {
+    const { lists, found } = await afterPause(names, 120_000)
+    lists('own')
+    expect(await found('db')).toBe(expected)
   })
 
   it('goes on after the end of the client, for requests that a service still has to finish', async () => {

@@ -201,16 +201,26 @@ describe('membership', () => {
   })
 
   it.each([
-    ['abc', 'a', 'abc'],
-    ['abc', 'ab', 'ab'],
-    ['ab', 'a', 'a'],
-  ])('that knew %s, was idle, and then reads %s, shows %s', async (before, names, expected) => {
-    const { client, clock, lists, maps } = following(before)
+    [5_000, 'abc'],
+    [5_001, 'a'],
+  ])('whose last subscriber has left %d ms before a restart shows %s', async (pause, expected) => {
+    const { agent, client, clock, lists, maps } = following('abc')
+    await clock.pass(60_000)
+    maps.unsubscribe()
+    await clock.pass(pause)
+    lists(memberOf('a'))
+    agent.drop()
+    await clock.pass(1_000)
+    expect([...(await firstValueFrom(client.membership())).keys()].join('')).toBe(expected)
+  })
+
+  it.each(['a', 'ab'])('that was idle shows only what the agent lists then: %s', async (names) => {
+    const { client, clock, lists, maps } = following('abc')
     await clock.pass(0)
     maps.unsubscribe()
     await clock.pass(120_000)
     lists(...Array.from(names, (name) => memberOf(name)))
-    expect([...(await firstValueFrom(client.membership())).keys()].join('')).toBe(expected)
+    expect([...(await firstValueFrom(client.membership())).keys()].join('')).toBe(names)
   })
 
   it('removes a member at once that the agent has listed after the reconnect, and then no longer', async () => {
@@ -243,11 +253,11 @@ describe('membership', () => {
   })
 
   it.each([
-    ['has lost its connection', 0],
-    ['was idle', 120_000],
+    ['has lost its connection', 0, 'abc'],
+    ['was idle', 120_000, 'ac'],
   ])(
     'gives a new subscriber the last known members if the agent is down and the client %s',
-    async (_, idle) => {
+    async (_, idle, afterwards) => {
       const { agent, client, clock, lists, maps } = following('ab')
       await clock.pass(0)
       maps.unsubscribe()
@@ -261,7 +271,7 @@ describe('membership', () => {
       lists(memberOf('a'), memberOf('c'))
       agent.refusing = false
       await clock.pass(1_000)
-      expect([...(late.values.at(-1)?.keys() ?? [])]).toEqual(['a', 'b', 'c'])
+      expect([...(late.values.at(-1)?.keys() ?? [])].join('')).toBe(afterwards)
     },
   )
 

@@ -1,23 +1,42 @@
-import { filterMembers, ofQuery, ofUser } from 'serfx'
-import { thrown } from '../support/observe/thrown'
+import { createClient, filterMembers, ofQuery, ofUser } from 'serfx'
+import { TestAgent } from 'serfx/testing'
+import { observe } from '../support/observe/recording'
+import { valueOf } from '../support/observe/values'
 import { recordWarnings } from '../support/observe/warnings'
 import { virtualClient } from '../support/peers/virtual-client'
 
 const { client } = virtualClient()
 
 it.each<[string, () => unknown, string]>([
-  ['user:*', () => client.stream('user:*'), "stream('user')"],
-  ['query:db-*', () => client.stream(['user', 'query:db-*']), 'ofQuery(/'],
+  ['stream', () => client.stream(['user', 'query:db-*']), 'ofQuery(/'],
   ['ofUser', () => ofUser('deploy-*'), 'ofUser(/'],
   ['ofQuery', () => ofQuery('load', '*'), 'ofQuery(/'],
   ['filterMembers', () => filterMembers({ name: 'web-*' }), '{ name: /^web-/ }'],
   ['filterNodes', () => client.query('load', '', { filterNodes: ['web-*'] }), 'filterTags'],
-  ['filterTags', () => client.queryProgress('load', '', { filterTags: { role: '*' } }), 'write .*'],
   ['forceLeave', () => client.forceLeave('web-*'), 'for each node'],
-])('a wildcard is refused: %s', (_, run, advice) => {
-  const error = thrown(run)
-  expect(error).toBeInstanceOf(TypeError)
-  expect(error).toHaveProperty('message', expect.stringContaining(advice))
+])('a * in a name causes one warning: %s', (_, run, advice) => {
+  using warnings = recordWarnings()
+  run()
+  run()
+  expect(warnings.messages).toEqual([expect.stringContaining(advice)])
+})
+
+it('a name with a * matches itself', async () => {
+  using warnings = recordWarnings()
+  await using agent = await TestAgent.start()
+  using own = createClient({ port: agent.port, authKey: '' })
+  const name = 'renew:*.example.com'
+  const handler = jest.fn<undefined, []>()
+  agent.onUserEvent(name, handler)
+  const events = observe(own.stream(`user:${name}`).pipe(ofUser(name)))
+  await valueOf(own.event(name, '', { coalesce: false }))
+  expect(await events.reaches(1)).toMatchObject([{ name }])
+  expect(handler).toHaveBeenCalledTimes(1)
+  expect(warnings.messages).toContainEqual(expect.stringContaining('onUserEvent compares names exactly'))
+})
+
+it('a pattern of filterTags that begins with * is refused', () => {
+  expect(() => client.queryProgress('load', '', { filterTags: { role: '*' } })).toThrow('write .*')
 })
 
 it.each(['dead', 'Failed', 'failed,left', 'failed ', 'dead|down', 'Fail.*'])(

@@ -20,25 +20,19 @@ function expectTypeError(run: () => unknown, advice: string): void {
   expect(error).toHaveProperty('message', expect.stringContaining(advice))
 }
 
-describe('an argument that would be ignored', () => {
+describe('an argument that cannot be meant', () => {
   const { client } = virtualClient()
 
   it.each<[keyof Client, unknown[], string]>([
     ['leave', ['db-1'], 'forceLeave(node)'],
     ['leave', ['db-1', { prune: true }], 'forceLeave(node)'],
-    ['leave', [['db-1', 'db-2']], 'forceLeave(node)'],
+    ['leave', [{ node: 'db-1', timeout: 5_000 }], 'forceLeave(node)'],
     ['leave', [{ node: 'db-1', prune: true }], 'forceLeave(node)'],
     ['leave', [memberOf('db-1')], 'forceLeave(node)'],
     ['members', [{ status: ['failed', 'left'] }], 'membersFiltered('],
-    ['members', [{ Tags: { role: 'web' } }], 'membersFiltered('],
+    ['members', [{ status: 'alive', timeout: 1_000 }], 'membersFiltered('],
+    ['members', [{ tags: { role: 'web' } }], 'membersFiltered('],
     ['members', ['web-1'], 'membersFiltered('],
-    ['members', [/^web/], 'membersFiltered('],
-    ['members', [{ role: 'web' }], 'membersFiltered('],
-    ['stats', ['web-1'], 'the agent that you are connected to'],
-    ['self', ['web-1'], 'membersFiltered({ name })'],
-    ['getCoordinate', ['a', 'b'], 'write getCoordinate(node)'],
-    ['nearest', [3, { within: 5 }], 'write nearest(options)'],
-    ['installKey', ['a', 'b'], 'write installKey(key)'],
     ['membersFiltered', [/^web/], 'not a RegExp: write { tags, status, name }'],
     ['keepTags', [{ role: 'api' }, new Subject()], 'not an Observable: write { until }'],
     ['query', ['load', '', { until: timer(100) }], 'not an Observable: write { responses, share, quiet }'],
@@ -63,8 +57,9 @@ describe('an argument that would be ignored', () => {
     )
     expect(methods.length).toBeGreaterThan(20)
     for (const [name, method] of methods)
-      for (const given of [[listener], ['user', listener]])
-        expectTypeError(() => call(method, ...given), `${name} takes no callback: write ${name}(`)
+      expectTypeError(() => call(method, listener), `${name} takes no callback: write ${name}(`)
+    expectTypeError(() => call(commands.stream, 'user', listener), 'stream takes no callback')
+    expectTypeError(() => call(commands.event, 'deploy', 'v1', {}, listener), 'event takes no callback')
   })
 
   it('is a TypeError for a callback to createClient, ofUser or ofQuery', () => {
@@ -72,14 +67,29 @@ describe('an argument that would be ignored', () => {
     for (const operator of [ofUser, ofQuery])
       expectTypeError(() => call(operator, 'deploy', listener), '.subscribe(callback)')
   })
+})
 
-  it('is a warning for a callback to close, which closes all the same', () => {
-    using warnings = recordWarnings()
-    const { client: closing, status } = virtualClient()
-    call(closing.close, listener)
-    expect(status.completed).toBe(true)
-    expect(warnings.messages).toEqual([expect.stringContaining('close() takes no callback')])
-  })
+it.each<[keyof Client, unknown[]]>([
+  ['members', [{ name: 'a request' }, listener]],
+  ['members', [{ role: 'web' }]],
+  ['members', [memberOf('web-1')]],
+  ['stats', [{ verbose: true }, {}]],
+  ['self', ['web-1']],
+  ['membersFiltered', [{ status: 'alive' }, {}, { fieldName: 'members' }]],
+  ['leave', ['SIGTERM']],
+  ['leave', [{ type: 'user', name: 'shutdown' }]],
+  ['leave', [new Error('no')]],
+  ['close', [listener]],
+])('%s ignores the arguments %j, which a framework or a promise may pass', (method, given) => {
+  using warnings = recordWarnings()
+  expect(() => call(Reflect.get(virtualClient().client, method), ...given)).not.toThrow()
+  expect(warnings.messages).toEqual([])
+})
+
+it('a TestAgent stops if a test runner passes its context, which may be a function', async () => {
+  const agent = await TestAgent.start()
+  await call(agent.stop.bind(agent), listener)
+  expect(agent.running).toBe(false)
 })
 
 it('methods work as callbacks of operators, arrays and promises', async () => {
@@ -122,9 +132,6 @@ describe('respond', () => {
   it('sends the first value of a list, and warns once if there are more', async () => {
     using warnings = recordWarnings()
     expect(await answerOf(() => ['only'])).toBe('only')
-    process.env['SERF_EVENT'] = 'query' // A script's warning would become a part of its answer.
-    expect(await answerOf(() => ['api', 'cron'])).toBe('api')
-    delete process.env['SERF_EVENT']
     expect(warnings.messages).toEqual([])
     for (let round = 0; round < 2; round++) expect(await answerOf(() => ['api', 'cron'])).toBe('api')
     expect(warnings.messages).toEqual([expect.stringContaining('JSON.stringify(list)')])

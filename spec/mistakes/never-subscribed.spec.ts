@@ -8,6 +8,7 @@ import { failureOf } from '../support/observe/failure'
 import { valueOf } from '../support/observe/values'
 import { packedFolder } from '../support/run/packed'
 import { runScript } from '../support/run/run-script'
+import { until } from '../support/time/until'
 
 /** Runs a program in a process of its own. Returns the methods that its warnings name, and the events that it sent. */
 async function run(body: string) {
@@ -16,13 +17,15 @@ async function run(body: string) {
   const file = join(mkdtempSync(join(packedFolder(), 'mistake-')), 'program.mjs')
   const head = `
     import { once } from 'node:events'
-    import { concat, defer, firstValueFrom, lastValueFrom, map, mergeAll, timer } from 'rxjs'
+    import { concat, defer, firstValueFrom, iif, lastValueFrom, map, mergeAll, mergeMap, of, timer } from 'rxjs'
     import { connect, createClient, respond } from 'serfx'
     const client = createClient()`
   writeFileSync(file, `${head}\n${body}`)
   const { status, stderr } = await runScript(file, { env: { SERF_RPC_ADDR: `${agent.host}:${agent.port}` } })
   expect(stderr).not.toContain('Error')
   const warned = Array.from(stderr.matchAll(/SerfxWarning: (\w+)\(\) .*firstValueFrom/g), ([, name]) => name)
+  await until('the agent has read everything', () => agent.connections === 0)
+  expect(stderr.match(/SerfxWarning:/g) ?? []).toHaveLength(warned.length)
   return { status, warned, events: requests.values.filter(({ command }) => command === 'event').length }
 }
 
@@ -38,11 +41,15 @@ it.concurrent.each([
     'await client.members().pipe(map(String)); await firstValueFrom(client.stats())',
     ['members'],
   ],
-  ['is only called', "await firstValueFrom(client.stats()); client.event('a')", ['event']],
   ['is all that a program has', "client.stream('query').pipe(respond(() => 'pong'))", ['stream']],
   [
-    'is only called, again and again',
-    "const ticks = setInterval(() => client.event('tick'), 300); await once(process, 'warning'); clearInterval(ticks)",
+    'has an effect and is awaited, while the program goes on',
+    "client.stream().subscribe(); await client.event('a'); await once(process, 'warning'); client.close()",
+    ['event'],
+  ],
+  [
+    'has no connection yet when the process exits',
+    "client.event('a').subscribe(); setImmediate(process.exit)",
     ['event'],
   ],
   [
@@ -79,6 +86,57 @@ it.concurrent('a program that subscribes to its commands gets no warning', async
     const unused$ = client.membership()
     process.exit(0)`
   expect(await run(body)).toEqual({ status: 0, warned: [], events: 5 })
+})
+
+it.concurrent.each([
+  [
+    'an answer after slow work',
+    `client.stream('query').pipe(mergeMap((query) => concat(timer(1_300), query.respond('done')))).subscribe()
+     await firstValueFrom(client.query('work', '', { timeout: 20_000 }))
+     client.close()`,
+  ],
+  [
+    'one of two answers',
+    `client.stream('query').pipe(mergeMap((q) => iif(() => true, q.respond('yes'), q.respond('no')))).subscribe()
+     await lastValueFrom(client.query('work', '', { timeout: 5_200 }))
+     client.close()`,
+  ],
+  [
+    'an event that is never needed',
+    `const alert$ = () => iif(() => false, client.event('alert'), of('fine'))
+     await lastValueFrom(concat(client.stats(), alert$(), timer(1_100), defer(alert$), timer(1_100), defer(alert$)))`,
+  ],
+  [
+    'a provider that a framework awaits',
+    `const members$ = await (async () => client.membership())()
+     await lastValueFrom(timer(1_300))
+     await firstValueFrom(members$)`,
+  ],
+  [
+    'a command that has failed before process.exit',
+    "client.close(); await firstValueFrom(client.event('a')).catch(String); process.exit(0)",
+  ],
+])('a command that waits for its turn causes no warning: %s', async (_, body) => {
+  expect(await run(body)).toEqual({ status: 0, warned: [], events: 0 })
+})
+
+it.concurrent.each(['process.exit()', 'setImmediate(process.exit)'])(
+  'a connected program sends an event right before %s',
+  async (exit) => {
+    const body = `await lastValueFrom(concat(client.stats(), timer(50))); client.event('bye').subscribe(); ${exit}`
+    expect(await run(body)).toEqual({ status: 0, warned: [], events: 1 })
+  },
+)
+
+it('the process gets one listener of exit, however often serfx is loaded', () => {
+  createClient().members()
+  const before = process.listenerCount('exit')
+  jest.isolateModules(() => {
+    const again = jest.requireActual<{ createClient: typeof createClient }>('serfx')
+    expect(again.createClient).not.toBe(createClient)
+    again.createClient().members()
+  })
+  expect(process.listenerCount('exit')).toBe(before)
 })
 
 it('connect emits the values of the Observable that an async function returns, and refuses no result', async () => {

@@ -20,11 +20,6 @@ it.each<[string, () => unknown, string]>([
     () => new AsyncJob({ command: String as never, state: 'job.json' }),
     'command must be a string or an array',
   ],
-  [
-    'a name for listKeys',
-    () => createClient().listKeys(...(['web-1'] as unknown as [])),
-    'takes no arguments. Write listKeys()',
-  ],
 ])('%s is a TypeError that names the mistake', (_what, call, message) => {
   expect(call).toThrow(TypeError)
   expect(call).toThrow(message)

@@ -47,7 +47,10 @@ export class Sequence {
 
   async play(): Promise<void> {
     const { world } = this
-    world.client.draining$.subscribe(() => world.markEnding())
+    world.client.draining$.subscribe(() => {
+      world.markEnding()
+      this.check(({ onDraining }) => onDraining?.(world))
+    })
     for (const step of world.plan.steps) {
       if (step.name === 'rest') await this.rest()
       else if (step.name in CALLS) this.call(step)
@@ -116,6 +119,7 @@ export class Sequence {
       next: (value) => use.values.push(value),
       complete: () => {
         use.ended = 'completed'
+        if (world.isLeaving && use.isEndless && !use.keeper?.releasedAt) world.markEnding()
         this.check(({ onComplete }) => onComplete?.(use, world), where)
       },
       error: (error: unknown) => {

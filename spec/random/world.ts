@@ -38,6 +38,8 @@ export class World {
   hasHadFault = false
   /** When the client has begun to end. */
   endingAt: number | undefined
+  /** Whether `leave` has been called. It ends the client later, or not at all. */
+  isLeaving = false
   /** Whether the client was ended without time to finish its work. */
   wasCutShort = false
   /** How many ids have been handed out. */

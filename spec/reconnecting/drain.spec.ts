@@ -1,4 +1,4 @@
-import { concatMap, delayWhen, map, NEVER, repeat, share, Subject, take } from 'rxjs'
+import { bufferTime, concatMap, delayWhen, map, NEVER, repeat, share, Subject, take, takeUntil } from 'rxjs'
 import { type Client, createClient, ofQuery, respond } from 'serfx'
 import { agentKinds, type Agent, stopAll } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
@@ -86,10 +86,34 @@ describe.each(agentKinds)('drain, $kind', ({ start }) => {
     await drained.ends()
   })
 
+  it('waits for an answer from elsewhere after respond has got undefined', async () => {
+    const passedOn = observe(client.stream('query').pipe(respond(() => undefined)))
+    await valueOf(client.stats())
+    const answer = valueOf(other.query('report', '', { timeout: 10_000, until: { responses: 1 } }))
+    const [query] = await passedOn.reaches(1)
+    const drained = observe(client.drain())
+    await valueOf(client.stats())
+    await valueOf(query?.respond('ready') ?? NEVER)
+    expect((await answer).text).toBe('ready')
+    await drained.ends()
+  })
+
+  it('lets a stream deliver its last batch before draining$ emits', async () => {
+    const events$ = client.stream('user')
+    const arrived = observe(events$)
+    const batches = observe(events$.pipe(bufferTime(60_000), takeUntil(client.draining$)))
+    const repeated = observe(events$.pipe(repeat(), takeUntil(client.draining$)))
+    await valueOf(client.event('audit', '', { coalesce: false }))
+    await arrived.reaches(1)
+    await valueOf(client.drain())
+    expect(batches.values).toEqual([arrived.values])
+    expect(repeated).toMatchObject({ completed: true, error: undefined })
+  })
+
   it.each<[string, () => string | undefined]>([
-    ['it has declined', () => undefined],
+    ['nobody here answers', () => undefined],
     ['another program has answered first', () => 'too late'],
-  ])('does not wait for a query that %s', async (_, answer) => {
+  ])('succeeds within its limit after a query that %s', async (_, answer) => {
     const otherHasAnswered = new Subject<void>()
     const handled = observe(client.stream('query').pipe(respond(() => otherHasAnswered.pipe(map(answer)))))
     const arrived = observe(client.stream('query').pipe(respond(() => undefined)))
@@ -99,7 +123,7 @@ describe.each(agentKinds)('drain, $kind', ({ start }) => {
     await arrived.reaches(1)
     otherHasAnswered.next()
     await handled.reaches(1)
-    expect(await valuesOf(client.drain({ timeout: 2_000 }))).toEqual([undefined])
+    expect(await valuesOf(client.drain({ timeout: 500 }))).toEqual([undefined])
   })
 
   it('does not wait for the question of another keepTags, to which it has nothing to say', async () => {

@@ -41,16 +41,19 @@ interface LifecycleParts {
   readonly answers: OwedAnswers
 }
 
-/** Ends a client, by `close`, `drain` or `leave`. All other parts follow `draining$` and `closed$`. */
+/** Ends a client, by `close`, `drain` or `leave`. All other parts follow `streamsEnd$` and `closed$`. */
 export class Lifecycle {
   private phase: Phase = 'open'
   /** The error of everything that is refused or interrupted. Set in every phase but `open`. */
   private reason: SerfError | undefined
+  private readonly streamsEnd = new Broadcast<void>()
   private readonly draining = new Broadcast<void>()
   private readonly closed = new AsyncSubject<SerfError>()
   private leaving$: Observable<void> | undefined
 
-  /** Emits when the client begins to end, in whichever way, and completes. Replayed. */
+  /** Emits when the client begins to end, in whichever way, so that everything endless completes. */
+  readonly streamsEnd$: Observable<void> = this.streamsEnd
+  /** Emits right after that, and completes. So `takeUntil` does not cut off a stream's last values. Replayed. */
   readonly draining$: Observable<void> = defer(() =>
     this.phase === 'open' ? this.draining.pipe(take(1)) : of(undefined),
   )
@@ -74,13 +77,14 @@ export class Lifecycle {
 
   /**
    * See `Client.drain`.
-   * @param limit If the client is still open after this many ms, closes it and errors; 0 is no limit.
+   * @param limit If the client is still open after this many ms, closes it; 0 is no limit.
    */
   drain(limit: number): Observable<void> {
-    const { addressText, clock, users } = this.parts
+    const { addressText, answers, clock, users } = this.parts
     return defer(() => {
-      let unfinished: readonly string[] | undefined
+      let unfinished: readonly string[] = []
       const giveUp = (): void => {
+        answers.giveUpUnanswered()
         unfinished = users.names
         this.close('drain()')
       }
@@ -89,7 +93,7 @@ export class Lifecycle {
       this.beginDrain()
       return this.closed$.pipe(
         map(() => {
-          if (unfinished) throw drainTimedOut(addressText, limit, unfinished)
+          if (unfinished.length > 0) throw drainTimedOut(addressText, limit, unfinished)
         }),
         inSubscriberContext,
       )
@@ -120,6 +124,7 @@ export class Lifecycle {
     this.phase = phase
     this.reason = reason
     // If a subscriber calls `close()` meanwhile, that call reaches the remaining subscribers before it closes.
+    this.streamsEnd.next()
     this.draining.next()
     return reason
   }

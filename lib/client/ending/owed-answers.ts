@@ -13,15 +13,11 @@ interface RecentQuery {
   readonly name: string
   /** The streams that have delivered the query. Each does so with an event of its own. */
   readonly streams: Set<string>
-  /** How many subscribers have received the query, and have not declined it. */
-  undecided: number
   /** Whether the query has been answered, or can no longer be. */
   closed: boolean
   /** Set while `drain()` waits for the answer. */
   release?: (() => void) | undefined
 }
-
-const isOwed = ({ closed, undecided }: RecentQuery): boolean => !closed && undecided > 0
 
 /** The answers that a client owes to the queries that have reached its subscribers. `drain()` waits for them. */
 export class OwedAnswers {
@@ -43,52 +39,47 @@ export class OwedAnswers {
     return this.count === 0
   }
 
-  /** Called for each subscriber, just before it receives the event. */
+  /** Called just before a subscriber receives the event. */
   onDelivery(event: QueryEvent, stream: string): void {
-    if (event.name === this.ignored) return
-    const query = this.queryOf.get(event) ?? this.onArrival(event, stream)
-    query.undecided++
+    if (event.name === this.ignored || this.queryOf.has(event)) return
+    const key = `${event.ltime} ${event.name}`
+    // All streams deliver queries in the same order, so an event is the oldest query that its stream has not had yet.
+    const query =
+      this.recent.get(key)?.find(({ streams }) => !streams.has(stream)) ?? this.add(key, event.name)
+    query.streams.add(stream)
+    this.queryOf.set(event, query)
   }
 
   /** Holds the connection until the returned function is called. */
   readonly begin: BeginAnswer = (event) => {
     const release = this.holdFor(event.name)
-    return (outcome) => {
+    return (isFinal) => {
       release()
       const query = this.queryOf.get(event)
-      if (!query) return
-      if (outcome === 'closed') query.closed = true
-      if (outcome === 'declined') query.undecided--
-      releaseUnlessOwed(query)
+      if (query && isFinal) close(query)
     }
   }
 
-  /** Called when a drain begins. From now on, the queries that are still owed an answer hold the connection. */
+  /** Called when a drain begins. From now on, the queries that have no answer yet hold the connection. */
   holdForUnanswered(): void {
     for (const query of [...this.recent.values()].flat())
-      if (isOwed(query)) query.release = this.holdFor(query.name)
+      if (!query.closed) query.release = this.holdFor(query.name)
   }
 
-  /** All streams deliver queries in the same order, so an event is the oldest query that its stream has not had yet. */
-  private onArrival(event: QueryEvent, stream: string): RecentQuery {
-    const key = `${event.ltime} ${event.name}`
-    const query =
-      this.recent.get(key)?.find(({ streams }) => !streams.has(stream)) ?? this.add(key, event.name)
-    query.streams.add(stream)
-    this.queryOf.set(event, query)
-    return query
+  /** Stops waiting for answers, except for those that have begun. */
+  giveUpUnanswered(): void {
+    for (const query of [...this.recent.values()].flat()) close(query)
   }
 
   private add(key: string, name: string): RecentQuery {
-    const query: RecentQuery = { name, streams: new Set(), undecided: 0, closed: false }
+    const query: RecentQuery = { name, streams: new Set(), closed: false }
     const alike = this.recent.get(key) ?? []
     alike.push(query)
     this.recent.set(key, alike)
     this.clock.after(ANSWER_WINDOW, () => {
       alike.shift()
       if (alike.length === 0) this.recent.delete(key)
-      query.closed = true
-      releaseUnlessOwed(query)
+      close(query)
     })
     return query
   }
@@ -103,8 +94,8 @@ export class OwedAnswers {
   }
 }
 
-function releaseUnlessOwed(query: RecentQuery): void {
-  if (isOwed(query)) return
+function close(query: RecentQuery): void {
+  query.closed = true
   query.release?.()
   query.release = undefined
 }

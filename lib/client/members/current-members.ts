@@ -11,8 +11,8 @@ import type { MembershipParts } from './membership'
 const KEEP_UP_TO_DATE = 1_000
 
 /**
- * Emits the members for one `lookup`, and completes. It falls back on the last known members, also after the client has
- * ended, so that a service can finish its requests.
+ * Emits the members for one `lookup`, and completes. It falls back on the last known members while the agent is down
+ * or alone after a restart. It also does after the client has ended, so that a service can finish its requests.
  * @param limit How long the first lookup waits for an agent, in ms; 0 is no limit.
  */
 export function currentMembers(
@@ -39,6 +39,7 @@ export function currentMembers(
       if (members && !(error instanceof RpcError)) return of(members)
       throw error
     }),
+    map((members) => known.beforeRestart ?? members),
     nameInErrors('lookup'),
   )
 }

@@ -7,21 +7,30 @@ export type Members = ReadonlyMap<string, Member>
 
 /** The default of the option `rejoinGrace`, in ms. */
 export const REJOIN_GRACE = 10_000
+/** For how long after its last subscriber a list still counts as current, in ms. */
+const STAYS_CURRENT = 5_000
 
 /**
  * The members that the agent has listed last. `membership()` and `lookup` share this memory, and it outlives their
  * subscribers and the connection.
  *
- * An agent that has restarted lists only itself until it has rejoined its cluster. So after a reconnect, the alive
- * members are *unconfirmed* until the agent lists them again, and are kept for a grace period.
+ * An agent that has restarted lists only itself until it has rejoined its cluster. So if the list was current when the
+ * connection was lost, its alive members are *unconfirmed* until the agent lists them again, and are kept for a grace
+ * period.
  */
 export class KnownMembers {
+  /** For `lookup`: the members from before a restart, of any age, for as long as the agent is alone. */
+  beforeRestart: Members | undefined
   /** Including the unconfirmed ones. `undefined` before the first list. */
   private members: Members | undefined
   private unconfirmed = new Set<string>()
+  private followers = 0
   /** Times of the clock. `disconnectedAt` is `Infinity` while there is a connection. */
+  private followedAt = -Infinity
   private reconnectedAt = -Infinity
   private disconnectedAt = Infinity
+  /** Whether the list was current when the previous connection ended. */
+  private wasCurrent = false
   /** Whether the previous connection was lost, and not closed for lack of use. */
   private wasLost = false
   /** Subscribers may choose different periods, and the memory must serve all of them. */
@@ -32,9 +41,18 @@ export class KnownMembers {
     private readonly clock: Clock,
   ) {
     status$.pipe(pairwise()).subscribe(([before, status]) => {
-      if (before === 'ready') this.disconnectedAt = clock.now()
-      else if (status === 'ready') this.onConnected(before === 'reconnecting')
+      if (before === 'ready') this.onDisconnected(status === 'reconnecting')
+      else if (status === 'ready') this.onConnected()
     })
+  }
+
+  /** Called by whoever keeps the list up to date from now on. Returns a function to call when that ends. */
+  follow(): () => void {
+    this.followers++
+    return () => {
+      this.followers--
+      this.followedAt = this.clock.now()
+    }
   }
 
   /** The members, with the unconfirmed ones for the first `grace` ms after a reconnect. */
@@ -52,10 +70,14 @@ export class KnownMembers {
 
   /** Takes over the agent's list. The map stays the same object if nothing has changed. */
   update(listed: readonly Member[]): void {
+    const { beforeRestart } = this
+    const [self] = listed
+    if (beforeRestart && self && listed.length === 1)
+      this.beforeRestart = new Map(beforeRestart).set(self.name, self)
+    else this.beforeRestart = undefined
+
     const { members = new Map<string, Member>(), unconfirmed } = this
-    // Without a lost connection, only a restart explains that several members are gone and the agent is alone.
-    const mayHaveRestarted = this.wasLost || (listed.length === 1 && members.size > 2)
-    if (!mayHaveRestarted || this.graceLeft(this.longestGrace) <= 0) unconfirmed.clear()
+    if (this.graceLeft(this.longestGrace) <= 0) unconfirmed.clear()
     if (unconfirmed.size > 0) for (const { name } of listed) unconfirmed.delete(name)
     const changed = listed.filter((member) => {
       const before = members.get(member.name)
@@ -74,14 +96,21 @@ export class KnownMembers {
     this.members = next
   }
 
-  private onConnected(isReconnect: boolean): void {
+  private onDisconnected(isLoss: boolean): void {
+    this.disconnectedAt = this.clock.now()
+    this.wasCurrent = this.followers > 0 || this.disconnectedAt - this.followedAt <= STAYS_CURRENT
+    this.wasLost = isLoss
+  }
+
+  private onConnected(): void {
     const members = this.current(this.longestGrace)
     this.disconnectedAt = Infinity
     if (!members) return
-    this.wasLost = isReconnect
     this.members = members
     const alive = [...members.values()].filter(({ status }) => status === 'alive')
-    this.unconfirmed = new Set(alive.map(({ name }) => name))
+    this.unconfirmed = new Set(this.wasCurrent ? alive.map(({ name }) => name) : [])
     this.reconnectedAt = this.clock.now()
+    // An unused client does not notice a restart. But only that explains why several members are gone at once.
+    if (this.wasLost || this.wasCurrent || alive.length > 2) this.beforeRestart ??= members
   }
 }

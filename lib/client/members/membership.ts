@@ -4,6 +4,7 @@ import {
   distinctUntilChanged,
   endWith,
   filter,
+  finalize,
   ignoreElements,
   map,
   merge,
@@ -109,6 +110,7 @@ export function membershipOf(
     /** Whether the list may have changed since it was last requested. */
     const outdated = new BehaviorSubject(true)
     let wasReadInGrace = false
+    let stopFollowing: (() => void) | undefined
     const updated$ = defer(() =>
       merge(outdated.pipe(filter(Boolean)), resync$, wasReadInGrace ? graceEnd$ : NEVER),
     ).pipe(
@@ -117,6 +119,7 @@ export function membershipOf(
       switchMap(() => list$),
       tap((listed) => {
         wasReadInGrace = known.graceLeft(rejoinGrace) > 0
+        stopFollowing ??= known.follow()
         known.update(listed)
       }),
       repeat({ delay: () => after$(PAUSE, clock) }),
@@ -132,6 +135,7 @@ export function membershipOf(
       distinctUntilChanged(sameObjects),
       // `takeUntil` subscribes to the events before the list is read, so no change is missed.
       takeUntil(ended$),
+      finalize(() => stopFollowing?.()),
     )
   })
 }

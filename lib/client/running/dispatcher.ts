@@ -56,9 +56,9 @@ export class Dispatcher {
       ? new Observable<T>((subscriber) => this.startOperation(call, subscriber))
       : this.streams.of(call)
     // `takeUntil` would do the same, but every event would have to pass through it.
-    const untilDraining = this.lifecycle.draining$.subscribe(() => observer.complete())
-    untilDraining.add(records$.subscribe(observer))
-    return untilDraining
+    const untilEnd = this.lifecycle.streamsEnd$.subscribe(() => observer.complete())
+    untilEnd.add(records$.subscribe(observer))
+    return untilEnd
   }
 
   private startOperation<T>(call: Call<T>, observer: Observer<T>, since?: number): Operation<T> {

@@ -20,7 +20,7 @@ import {
 import type { Member } from '../../members/member'
 import { isText, type Payload, payloadBytes, payloadText } from '../../payload'
 import { Command } from '../../support/command'
-import { methodNamed } from '../../support/unsent'
+import { onAnswerCreated } from '../../support/unsent'
 import type { Call, Read, Responder } from '../call'
 import { callOf } from '../commands'
 import { SKIP } from '../frame'
@@ -74,8 +74,12 @@ class Query implements QueryEvent {
     responder: Responder,
   ) {
     this.text = payloadText(payload)
-    const send = (answer?: Payload): Observable<void> =>
-      Command.of(methodNamed('respond'), responder.respond(this, answer)).expectSubscription()
+    const call = { method: 'respond' }
+    const send = (answer?: Payload): Observable<void> => {
+      const answer$ = Command.of(call, responder.respond(this, answer))
+      onAnswerCreated(call)
+      return answer$
+    }
     // `postMessage` ignores properties with a symbol as key. `hold` makes `drain()` wait for an answer.
     this[ANSWER] = Object.assign(send, { hold: () => responder.hold(this) })
   }

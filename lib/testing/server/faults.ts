@@ -9,7 +9,6 @@ import {
 } from '../../support/arguments'
 import { type CommandName, COMMANDS } from '../../protocol/commands'
 import type { WireValue } from '../../protocol/writer'
-import { refuseIgnored } from '../ignored-argument'
 
 /** How a TCP connection ends: with a FIN (closed) or with a RST (reset). */
 export type Ending = 'fin' | 'rst'
@@ -51,9 +50,7 @@ export class Fault {
   }
 
   /** Never answers this request or any later one on the same connection. Open streams go on. */
-  silence(): this
-  silence(...ignored: unknown[]): this {
-    refuseIgnored(ignored[0], 'number', 'silence', 'it lasts forever. For a late reply, call delay(ms)')
+  silence(): this {
     this.action.isSilent = true
     return this
   }
@@ -112,9 +109,7 @@ export class AgentFaults {
   constructor(private readonly server: Connections) {}
 
   /** Plans a fault for the next request of this command (`'*'`: of any). A second call is for the second request. */
-  next(command: CommandName | '*'): Fault
-  next(command: CommandName | '*', another?: unknown): Fault {
-    refuseIgnored(another, 'string', 'next', 'call it once for each command')
+  next(command: CommandName | '*'): Fault {
     const action: FaultAction = {}
     this.nextFaults.push({ command: checkedCommand(command), action })
     return new Fault(action)
@@ -124,9 +119,7 @@ export class AgentFaults {
    * Plans a fault for every request of this command (`'*'`: of all), until `clear`. If `next` has planned a fault for a
    * request, only that fault applies.
    */
-  every(command: CommandName | '*'): Fault
-  every(command: CommandName | '*', another?: unknown): Fault {
-    refuseIgnored(another, 'string', 'every', 'call it once for each command')
+  every(command: CommandName | '*'): Fault {
     const action: FaultAction = {}
     this.lastingFaults.set(checkedCommand(command), action)
     return new Fault(action)
@@ -150,14 +143,7 @@ export class AgentFaults {
   }
 
   /** Refuses new connections until `accept`. Open connections stay. */
-  refuse(): void
-  refuse(...ignored: unknown[]): void {
-    refuseIgnored(
-      ignored[0],
-      'string',
-      'refuse',
-      'it closes the port. For a command, call next(command).reply({ error })',
-    )
+  refuse(): void {
     this.server.close()
   }
 
@@ -167,9 +153,7 @@ export class AgentFaults {
   }
 
   /** Ends all faults of `next`, `every` and `split`. */
-  clear(): void
-  clear(...ignored: unknown[]): void {
-    refuseIgnored(ignored[0], 'string', 'clear', 'it ends the faults of all commands')
+  clear(): void {
     this.nextFaults = []
     this.lastingFaults.clear()
     this.bytesPerPiece = undefined

@@ -44,6 +44,12 @@ export const ENDING_PROMISES: ManualPromise[] = [
     },
   },
   {
+    says: 'emits once the streams have completed',
+    onDraining(world) {
+      for (const { isLate } of world.running('listen')) ok(isLate, 'a stream is still running')
+    },
+  },
+  {
     says: 'The client closes when those in flight have ended.',
     onComplete({ call }, { client }) {
       if (call === 'drain') equal(client.toJSON().status, 'closed')

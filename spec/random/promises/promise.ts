@@ -13,6 +13,8 @@ export interface ManualPromise {
   atRest?: (world: World) => void
   /** Called at rest, a good second after the cluster has sent an event, logged a line and changed a member. */
   afterProbe?: (world: World, probe: Probe) => void
+  /** Called when `draining$` emits. */
+  onDraining?: (world: World) => void
   /** Called when the client has ended. */
   atEnd?: (world: World) => void
 }

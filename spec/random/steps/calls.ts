@@ -119,7 +119,7 @@ export const CALLS: Steps = {
   leave: {
     weight: 1,
     run(world) {
-      Object.assign(world, { wasCutShort: true, hasHadFault: true, calm: undefined })
+      Object.assign(world, { isLeaving: true, wasCutShort: true, hasHadFault: true, calm: undefined })
       return { source$: world.client.leave(), commands: 1 }
     },
   },
