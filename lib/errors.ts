@@ -17,6 +17,8 @@ export class SerfError extends Error {
   declare readonly reason?: ErrorReason
   /** `true` if the command was never sent, so no agent has carried it out and you can safely retry it. */
   declare readonly notSent?: true
+  /** With `INVALID_PAYLOAD`, the response that was refused. It is not enumerable, so it is not printed. */
+  declare readonly response?: { readonly from: string; readonly payload: Buffer; readonly text: string }
 
   constructor(
     message: string,

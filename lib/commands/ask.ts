@@ -1,6 +1,8 @@
-import { map, switchMap, throwIfEmpty } from 'rxjs'
+import { identity, map, mergeMap, type OperatorFunction, switchMap, throwIfEmpty } from 'rxjs'
 import { checkNonEmpty, shown, withDefaults } from '../support/arguments'
 import { type ErrorReason, SerfError } from '../errors'
+import { payloadError } from '../events/invalid-payload'
+import { type Parser, readerOf } from '../events/parser'
 import type { Member } from '../members/member'
 import type { Payload } from '../payload'
 import type { Call, Steps } from '../protocol/call'
@@ -18,16 +20,19 @@ export interface AskOptions {
   relayFactor?: number | undefined
 }
 
+const DEFAULTS = { timeout: undefined, relayFactor: 0, parse: undefined }
+
 /** See `Commands.ask`. */
 export function askOf(
   node: string,
   name: string,
   payload: Payload | undefined,
-  options: AskOptions = {},
-): Steps<QueryResponse> {
+  options: AskOptions & { parse?: Parser<QueryResponse> | undefined } = {},
+): Steps<unknown> {
   checkNonEmpty(node, 'the node to ask')
   const what = 'the options of ask'
-  const { timeout, relayFactor } = withDefaults(options, { timeout: undefined, relayFactor: 0 }, what)
+  const { timeout, relayFactor, parse } = withDefaults(options, DEFAULTS, what)
+  const toResult = parse === undefined ? identity : toData(parse)
   const call = queryCall(name, payload, { filterNodes: [node], requestAck: true, timeout, relayFactor }, what)
   return (run, clock) =>
     run(memberCall(node)).pipe(
@@ -40,7 +45,17 @@ export function askOf(
           throwIfEmpty(() => noResponse(node, acked, timeout ?? Math.round(clock.now() - sentAt))),
         )
       }),
+      toResult,
     )
+}
+
+function toData(parser: Parser<QueryResponse>): OperatorFunction<QueryResponse, unknown> {
+  const read = readerOf(parser, 'the option parse')
+  return mergeMap(async (response) => {
+    const outcome = await read(response)
+    if (outcome.error) throw payloadError(`ask: ${outcome.error.message}`, response)
+    return outcome.data
+  })
 }
 
 function checkAlive(node: string, member: Member | undefined): void {

@@ -283,15 +283,14 @@ export abstract class Commands {
    * is not alive, and `NO_RESPONSE` if it does not respond in time. In the last case, the error's `reason` says whether
    * the node received the query. Everything else works as in {@link Commands.query}.
    * @param node The node's exact name.
+   * @param options With a schema or a function as `parse`, it emits the response's data, or fails with
+   *   `INVALID_PAYLOAD`.
    * @example
    * ask('web-1', 'uptime', undefined, { timeout: 2_000 }).subscribe(({ text }) => console.log(text))
    */
-  readonly ask = (
-    node: string,
-    name: string,
-    payload?: Payload,
-    options?: AskOptions,
-  ): Observable<QueryResponse> => this.runSteps('ask', askOf(node, name, payload, options))
+  readonly ask: AskCommand = (node: string, name: string, payload?: Payload, options?: AskOptions) =>
+    // The cast to `never` lets the signatures of `AskCommand` decide the type of the value.
+    this.runSteps('ask', askOf(node, name, payload, options)) as Observable<never>
 
   /**
    * Asks the cluster a question, and emits the progress: who was asked, who is not alive, who has acked or responded,
@@ -364,6 +363,17 @@ export interface QueryCommand {
     payload: Payload | undefined,
     options: QueryOptions | undefined,
   ): Observable<A>
+}
+
+/** The type of `ask`. Its value is the response, or its data if you pass the `parse` option. */
+export interface AskCommand {
+  <P extends Parser<QueryResponse>>(
+    node: string,
+    name: string,
+    payload: Payload | undefined,
+    options: AskOptions & { parse: P },
+  ): Observable<DataOf<P>>
+  (node: string, name: string, payload?: Payload, options?: AskOptions): Observable<QueryResponse>
 }
 
 /** The type of `gather`. Its values are the responses, or their data if you pass the `parse` option. */

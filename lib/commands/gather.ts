@@ -41,7 +41,7 @@ export interface GatherOptions extends Pick<
 export interface Gathered<T> {
   /** Each node's response, or its data if you pass the `parse` option. */
   readonly values: ReadonlyMap<string, T>
-  /** The responses that `parse` has rejected, each as an error with the code `INVALID_PAYLOAD`. */
+  /** The responses that `parse` has rejected, each as an `INVALID_PAYLOAD` error that has the `response`. */
   readonly errors: ReadonlyMap<string, SerfError>
   /** The alive members that were asked and have not responded. */
   readonly missing: readonly string[]

@@ -1,4 +1,4 @@
-/** The error of a payload that a parser has refused. It never quotes the payload, which may be secret or hostile. */
+/** The error of a payload that a parser has refused. It hides the payload's values, which may be secret. */
 import { SerfError } from '../errors'
 import { shown } from '../support/arguments'
 import { inOneLine, messageOf } from '../support/system-error'
@@ -27,7 +27,13 @@ export function invalidPayload(message: Invalid, problem: unknown): SerfError {
   const reason = Array.isArray(issues)
     ? issuesText(issues as Issue[], message.text)
     : thrownText(problem, message.text)
-  return new SerfError(`${titleOf(message)} has an invalid payload: ${inOneLine(reason)}`, 'INVALID_PAYLOAD')
+  return payloadError(`${titleOf(message)} has an invalid payload: ${inOneLine(reason)}`, message)
+}
+
+/** A response is not enumerable, so that it is not printed with the error. */
+export function payloadError(text: string, message: Invalid): SerfError {
+  const error = new SerfError(text, 'INVALID_PAYLOAD')
+  return message.type === 'response' ? Object.defineProperty(error, 'response', { value: message }) : error
 }
 
 function titleOf({ type, name, from }: Invalid): string {
@@ -52,15 +58,43 @@ function issuesText(issues: readonly Issue[], payload: string): string {
 const VALUE_AT_END = /(?:(?:,|:| but) received| \(was|, actual) (.*)/is
 /** zod names only the type of the value there. */
 const TYPE_NAME = /^(?:undefined|null|string|number|boolean|array|object)$/
-/** A shorter payload could be a part of any word. */
-const MIN_REMOVED_LENGTH = 4
+/** A shorter payload could be a part of any word, and these three are words of schemas too. */
+const NO_SECRET = /^(?:.{0,3}|null|true|false)$/s
 
 /** Removes what a message quotes from the payload. */
 function withoutValues(message: string, payload: string): string {
   const whole = payload.trim()
-  return (whole.length < MIN_REMOVED_LENGTH ? message : message.replaceAll(whole, '…'))
-    .replace(VALUE_AT_END, (end, value: string) => (TYPE_NAME.test(value) ? end : ''))
-    .replace(/(["'`])(.+?)\1/gs, (quote, _, content: string) => (payload.includes(content) ? '"…"' : quote))
+  const text = (NO_SECRET.test(whole) ? message : message.replaceAll(whole, '…')).replace(
+    VALUE_AT_END,
+    (end, value: string) => (TYPE_NAME.test(value) ? end : ''),
+  )
+  const strings = stringsIn(payload)
+  // In another format, any part of the payload may be a value.
+  if (!strings)
+    return text.replace(/(["'`])(.+?)\1/gs, (quote, _, content: string) =>
+      payload.includes(content) ? '"…"' : quote,
+    )
+  const quotes = [...strings].flatMap((value) => [
+    JSON.stringify(value),
+    `"${value}"`,
+    `'${value}'`,
+    `\`${value}\``,
+  ])
+  return quotes.reduce((rest, quote) => rest.replaceAll(quote, '"…"'), text)
+}
+
+/** The string values of a payload, or `undefined` if it is not JSON. */
+function stringsIn(payload: string): Set<string> | undefined {
+  const strings = new Set<string>()
+  try {
+    JSON.parse(
+      payload,
+      (_, value: unknown) => void (typeof value === 'string' && value && strings.add(value)),
+    )
+    return strings
+  } catch {
+    return undefined
+  }
 }
 
 function thrownText(thrown: unknown, payload: string): string {

@@ -9,22 +9,25 @@ import {
   map,
   mergeMap,
   type Observable,
+  type ObservableInput,
   type OperatorFunction,
 } from 'rxjs'
 import type { SerfError } from '../errors'
-import { checkOptions, shown } from '../support/arguments'
+import { isPayload } from '../payload'
+import { checkOptions, isSubscribable, shown } from '../support/arguments'
 import { returnedObservable } from '../support/returned'
 import { messageOf } from '../support/system-error'
 import { failScript, warn } from '../support/warning'
 import { HeldQueries } from './held-queries'
-import { type DataOf, type Message, type Outcome, type Parser, readerOf } from './parser'
+import { type DataOf, isThenable, type Message, type Outcome, type Parser, readerOf } from './parser'
+import { isQuery, send } from './respond'
 
 /** What {@link parse} does with a bad message. */
 export interface ParseOptions<M> {
   /**
-   * Called for each skipped message, with a `SerfError` whose code is `INVALID_PAYLOAD`. To tell the sender of a query,
-   * return `message.respond(error.message)`. If the callback fails, you only get a warning. Default: a process warning,
-   * at most once a minute.
+   * Called for each skipped message, with a `SerfError` whose code is `INVALID_PAYLOAD`. To answer a bad query, return
+   * a string, a `Uint8Array` or a promise of one. If the callback fails, you only get a warning. Default: a process
+   * warning, at most once a minute. In place of these warnings, a script fails if its own event is bad.
    */
   onError?: ((error: SerfError, message: M) => unknown) | undefined
 }
@@ -51,20 +54,20 @@ export function parse<M extends Message, P extends Parser<M>>(
 ): OperatorFunction<M, M & { data: DataOf<P> }> {
   const read = readerOf<M>(parser, 'the parser of parse')
   const warnRarely = rareWarnings()
-  const warnOfPayload: NonNullable<ParseOptions<M>['onError']> = (error, message) => {
-    if (process.env['SERF_EVENT'] === 'query' && 'environment' in message)
-      failScript(`parse: ${error.message}.`)
-    else warnRarely(`${error.message}. It is skipped; pass onError to see every bad message`)
-  }
+  // An agent only logs what a script has printed if it fails.
+  const report = (text: string, message: M): void =>
+    isEventOfThisScript(message) ? failScript(`parse: ${text}.`) : warnRarely(text)
+  const warnOfPayload: NonNullable<ParseOptions<M>['onError']> = (error, message) =>
+    report(`${error.message}. It is skipped; pass onError to see every bad message`, message)
   const { onError = warnOfPayload } = checkOptions(options, { onError: true }, 'the options of parse')
   if (typeof onError !== 'function')
     throw new TypeError(`the option onError must be a function, not ${shown(onError)}`)
 
   const skip = (message: M, error: SerfError): Observable<never> =>
-    defer(() => returnedObservable(onError(error, message)) ?? EMPTY).pipe(
+    defer(() => carryOut(onError(error, message), message)).pipe(
       ignoreElements(),
       catchError((failure: unknown) => {
-        warnRarely(`onError has failed: ${messageOf(failure)}`)
+        report(`onError has failed: ${messageOf(failure)}`, message)
         return EMPTY
       }),
     )
@@ -84,6 +87,17 @@ export function parse<M extends Message, P extends Parser<M>>(
         finalize(() => held.releaseAll()),
       )
     })
+}
+
+const isEventOfThisScript = (message: object): boolean =>
+  process.env['SERF_EVENT'] !== undefined && 'environment' in message
+
+/** Waits for the result of `onError`, and sends it if it is the answer to a query. */
+function carryOut(result: unknown, message: Message): ObservableInput<unknown> {
+  if (!isSubscribable(result) && isThenable(result))
+    return defer(() => result).pipe(mergeMap((value) => carryOut(value, message)))
+  if (isPayload(result) && isQuery(message)) return send(message, result)
+  return returnedObservable(result) ?? EMPTY
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Reads the payload of a message with a schema or a function, for `parse` and `gather`. */
+/** Reads the payload of a message with a schema or a function, for `parse`, `gather` and `ask`. */
 import type { SerfError } from '../errors'
 import { shown } from '../support/arguments'
 import { invalidPayload } from './invalid-payload'
@@ -95,5 +95,5 @@ function outcomeOf<R>(
   }
 }
 
-const isThenable = <R>(value: R | PromiseLike<R>): value is PromiseLike<R> =>
+export const isThenable = <R>(value: R | PromiseLike<R>): value is PromiseLike<R> =>
   typeof (Object(value) as Partial<PromiseLike<R>>).then === 'function'

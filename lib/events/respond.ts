@@ -18,6 +18,7 @@ import { codeOf } from '../support/system-error'
 import { returnedObservable } from '../support/returned'
 import { warnOnce } from '../support/warning'
 import { ANSWER, type SendAnswer } from './event'
+import { isStream, readAnswer } from './stream-answer'
 
 /** An event that can be answered: a query from a stream or a script. */
 export interface Answerable {
@@ -26,14 +27,14 @@ export interface Answerable {
 
 /**
  * What the function that you pass to {@link respond} may return: a payload or nothing, either directly or from a
- * promise, an Observable or another `ObservableInput`. A promise may also resolve with an Observable. `NoAnswer` is the
- * type of a result that means no answer.
+ * promise, an Observable or another `ObservableInput`. A promise may also resolve with an Observable or a stream.
+ * `NoAnswer` is the type of a result that means no answer.
  */
 export type Projected<NoAnswer = void> =
   | Payload
   | NoAnswer
   | ObservableInput<Payload | NoAnswer>
-  | PromiseLike<Payload | NoAnswer | Observable<Payload | NoAnswer>>
+  | PromiseLike<Payload | NoAnswer | Observable<Payload | NoAnswer> | NodeJS.ReadableStream>
 
 /** What `onError` may return: another answer to send, or a value of the type `NoAnswer` to send nothing. */
 export type Instead<NoAnswer = void> = Payload | NoAnswer
@@ -59,8 +60,8 @@ export interface RespondOptions<E> {
 
 /**
  * Answers each query with what `project` returns, or with its first value if that is an Observable. A string or a
- * `Uint8Array` counts as one value. Return `undefined` or an empty Observable to send no answer. Queries are answered
- * concurrently, so a slow answer does not delay the others.
+ * `Uint8Array` counts as one value, and a stream, such as a child's stdout, is read to its end. Return `undefined` or an
+ * empty Observable to send no answer. Queries are answered concurrently, so a slow answer does not delay the others.
  *
  * It passes on every event: a query once it has been answered or declined, and any other event at once. It has no
  * state, and completes after its source and the last answer. Unsubscribing also unsubscribes from whatever `project`
@@ -99,6 +100,7 @@ export function respond<E>(
     const callOnError = (error: unknown) => defer(async () => payloadIn(await onError?.(error, event)))
     const answered$ = defer(() => inputOf(project(event))).pipe(
       take(1),
+      mergeMap((answer) => (isStream(answer) ? readAnswer(answer, mostBytesFor(event)) : [answer])),
       mergeMap((answer) => send(event, answer)),
       catchError((error: unknown) => {
         if (!onError) throw error
@@ -116,10 +118,13 @@ export function respond<E>(
 type Query = Partial<Answerable> & { readonly [ANSWER]?: SendAnswer }
 
 /** Also recognises queries from JSON or another thread, for which `send` throws an error that explains the problem. */
-function isQuery<E>(event: E): event is E & Query & Answerable {
+export function isQuery<E>(event: E): event is E & Query & Answerable {
   if (typeof event !== 'object' || event === null) return false
   return 'respond' in event || ANSWER in event || ('type' in event && event.type === 'query')
 }
+
+/** No agent sends a longer answer: it keeps 8 KiB of a script's output, and no UDP packet has more than 64 KiB. */
+const mostBytesFor = (event: Query): number => (ANSWER in event ? 65_536 : 8_192)
 
 /** Makes `drain()` wait until `answered$` has ended. */
 const holdingUpDrain = <T>(event: Query, answered$: Observable<T>): Observable<T> =>
@@ -129,7 +134,7 @@ const holdingUpDrain = <T>(event: Query, answered$: Observable<T>): Observable<T
   })
 
 /** Sends an answer, unless it is `undefined`. */
-const send = (event: Query, answer: unknown): Observable<unknown> =>
+export const send = (event: Query, answer: unknown): Observable<unknown> =>
   defer(() => {
     if (answer === undefined) return EMPTY
     const sendAnswer = event.respond ? event.respond.bind(event) : event[ANSWER]
@@ -153,22 +158,17 @@ function isNoFailure(error: unknown): boolean {
 
 /** Converts the result of `project` for RxJS, which would emit each character of a string. */
 function inputOf(given: unknown): ObservableInput<unknown> {
-  if (typeof given !== 'object' || given === null || isBytes(given)) return [given]
+  if (typeof given !== 'object' || given === null || isBytes(given) || isStream(given)) return [given]
   const observable = returnedObservable(given)
   if (observable) return observable
   if (isPlainObject(given)) return [given]
   if (hasSeveralParts(given))
-    warnOnce(
-      'respond sends only the first value of a list or a stream. Return one string, such as JSON.stringify(list), ' +
-        'or text(stream) with text from node:stream/consumers.',
-    )
+    warnOnce('respond sends only the first value of a list. Return one string, such as JSON.stringify(list).')
   return given as ObservableInput<unknown>
 }
 
 const hasSeveralParts = (given: object): boolean =>
-  Array.isArray(given)
-    ? given.length > 1
-    : 'pipe' in given || 'getReader' in given || ('size' in given && Number(given.size) > 1)
+  Array.isArray(given) ? given.length > 1 : 'size' in given && Number(given.size) > 1
 
 /** Ignores a result of `onError` that is no payload: `(error) => log.error(error)` may return anything. */
 const payloadIn = (given: unknown): Payload | undefined => (isPayload(given) ? given : undefined)

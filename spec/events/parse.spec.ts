@@ -145,7 +145,20 @@ describe('parse', () => {
       '{"mail":"hunter2"}',
       /mail: Invalid email$/,
     ],
-    ['zod', z.strictObject({}), '{"hunter2":1}', /Unrecognized key/],
+    [
+      'a quote in a value',
+      ({ text }) => Promise.reject(new Error(`no user '${String(JSON.parse(text))}'`)),
+      '"it\'s hunter2"',
+      /no user "…"$/,
+    ],
+    [
+      'a part of a value',
+      z.object({ env: z.enum(['hunt', 'dev']) }),
+      '{"env":"hunter2"}',
+      /one of "hunt"\|"dev"$/,
+    ],
+    ['a part of a key', v.object({ version: v.string() }), '{"versions":"hunter2"}', /Expected "version"/],
+    ['null', z.string(), 'null', /received null$/],
     ['zod', z.enum(['on', 'off']), '"hunter2"', /expected one of "on"\|"off"/],
     ['zod', z.array(z.number()), `[${'"hunter2",'.repeat(40)}1]`, /2: .*received string; and 37 more$/],
     ['zod in a function', ({ text }) => z.number().parse(text), 'hunter2', /expected number/],
@@ -194,6 +207,18 @@ describe('parse', () => {
     const seen = await valuesOf(of(values.x, values.a).pipe(parse(Deploy, { onError })))
     expect(seen).toEqual([results.a])
     expect(warnings.messages).toEqual([expect.stringContaining('onError has failed')])
+  })
+
+  it.each<[string, () => unknown, unknown[]]>([
+    ['a string', () => 'bad', ['bad']],
+    ['a promise of bytes', () => Promise.resolve(Buffer.of(1)), [Buffer.of(1)]],
+    ['a number', () => 1, []],
+    ['an Observable of a string', () => of('logged'), []],
+  ])('answers a bad query if onError returns a payload: %s', async (_, onError, expected) => {
+    const answers: unknown[] = []
+    const query = { ...values.x, type: 'query', respond: (answer: unknown) => of(answers.push(answer)) }
+    expect(await valuesOf(of(query, values.x).pipe(parse(Deploy, { onError })))).toEqual([])
+    expect(answers).toEqual(expected)
   })
 
   it.each([undefined, {}, 'json'])('refuses the parser %j at the call', (parser) => {

@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { runHandler } from 'serfx/testing'
 import { packedFolder } from '../support/run/packed'
 
-/** Runs a script for the query `deploy`, as an agent would. */
-function run(body: string, payload = '', redirect = '') {
+/** Runs a script for the query or user event `deploy`, as an agent would. */
+function run(body: string, payload = '', redirect = '', type: 'query' | 'user' = 'query') {
   const file = join(mkdtempSync(join(packedFolder(), 'script-')), 'script.mjs')
   writeFileSync(file, `import { events$, ofQuery, parse, respond } from 'serfx/handler'\n${body}`)
-  return runHandler(`'${process.execPath}' '${file}' ${redirect}`, { type: 'query', name: 'deploy', payload })
+  return runHandler(`'${process.execPath}' '${file}' ${redirect}`, { type, name: 'deploy', payload })
 }
 
 it.concurrent.each([
@@ -49,8 +49,20 @@ describe('a script with parse', () => {
     expect(output).toContain('the query "deploy" has an invalid payload')
   })
 
-  it('can tell the sender what is wrong', async () => {
-    const { answer } = await run(script('{ onError: (error, query) => query.respond(error.code) }'), '{')
-    expect(answer?.text).toBe('INVALID_PAYLOAD')
+  it.each(['query.respond(error.code)', 'error.code'])(
+    'can tell the sender what is wrong: %s',
+    async (result) => {
+      const { answer } = await run(script(`{ onError: (error, query) => ${result} }`), '{')
+      expect(answer?.text).toBe('INVALID_PAYLOAD')
+    },
+  )
+
+  it.each([
+    ['', 1, 'the event "deploy" has an invalid payload'],
+    ['{ onError: (error) => { throw error } }', 1, 'the event "deploy" has an invalid payload'],
+    ['{ onError: (error) => console.log(error.code) }', 0, 'INVALID_PAYLOAD'],
+  ])('for a bad user event with the options %j exits with %d', async (options, status, text) => {
+    const { exitStatus, output } = await run(script(options), '{', '', 'user')
+    expect([exitStatus, output]).toEqual([status, expect.stringContaining(text)])
   })
 })

@@ -1,6 +1,9 @@
-import { tap } from 'rxjs'
+import { inspect } from 'node:util'
+import { expectTypeOf } from 'expect-type'
+import { of, tap } from 'rxjs'
 import { createClient, respond, SerfError } from 'serfx'
 import { TestAgent } from 'serfx/testing'
+import { z } from 'zod'
 import { agentKinds, stopAll } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
 import { failureOf } from '../support/observe/failure'
@@ -99,4 +102,28 @@ it('ask sends its relayFactor', async () => {
   agent.onQuery('load', () => '1')
   await valueOf(client.ask('web-1', 'load', '', { relayFactor: 2 }))
   expect(requests.values.at(-1)).toMatchObject({ command: 'query', body: { RelayFactor: 2 } })
+})
+
+it('ask with parse emits the data, or fails with an error that has the response and does not print it', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1' })
+  using client = createClient({ port: agent.port, authKey: '' })
+  agent.onQuery('disk', ({ text }) => text)
+  const ask = (answer: string) =>
+    client.ask('web-1', 'disk', answer, { parse: z.object({ free: z.number() }) })
+  const data = await valueOf(ask('{"free":12}'))
+  expectTypeOf(data).toEqualTypeOf<{ free: number }>()
+  expect(data).toEqual({ free: 12 })
+  expect(await valueOf(client.ask('web-1', 'disk', '7', { parse: ({ text }) => Number(text) }))).toBe(7)
+
+  const error = await failureOf(ask('Read-only file system'))
+  expect(error).toMatchObject({
+    code: 'INVALID_PAYLOAD',
+    message: expect.stringMatching(/^ask: .*"web-1".*not JSON/),
+  })
+  expect(error.response?.text).toBe('Read-only file system')
+  expect(inspect(error) + JSON.stringify(error)).not.toContain('Read-only')
+
+  const response = await valueOf(client.ask('web-1', 'disk', 'ok'))
+  const double: Pick<typeof client, 'ask'> = { ask: () => of(response) }
+  expect(await valueOf(double.ask('web-1', 'disk'))).toBe(response)
 })

@@ -46,6 +46,8 @@ describe.each(agentKinds)('gather, on $kind', ({ start, startCluster }) => {
         expect([...errors]).toMatchObject([
           ['bad', { code: 'INVALID_PAYLOAD', message: expect.stringContaining('the response of "bad"') }],
         ])
+        expect(errors.get('bad')?.response).toMatchObject({ from: 'bad', text: expect.any(String) })
+        expect(Object.keys(errors.get('bad') ?? {})).not.toContain('response')
         expect({ missing, notAlive }).toEqual({ missing: ['silent'], notAlive: ['unknown'] })
         expect(asked.good).toBe(1)
         expect(asked.silent).toBeGreaterThan(1)

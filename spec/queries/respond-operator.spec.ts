@@ -89,12 +89,12 @@ describe('respond', () => {
     ['the first value of an Observable that never ends', new Observable((to) => to.next('FOO')), 'FOO'],
     ['the first entry of an array', ['FOO'], 'FOO'],
     ['an Observable of another library', foreign('FOO'), 'FOO'],
-    ['the first chunk of a stream', new Blob(['FOO']).stream(), Buffer.from('FOO')],
+    ['the bytes of a stream', new Blob(['FOO']).stream(), Buffer.from('FOO')],
     ['the first value of a generator', generated(bytes), bytes],
-  ])('sends %s', async (name, given, expected) => {
+  ])('sends %s', async (_, given, expected) => {
     using warnings = recordWarnings()
     expect(await answer(() => given)).toEqual({ sent: [expected], passed: 1 })
-    expect(warnings.messages).toHaveLength(name.endsWith('of a stream') ? 1 : 0)
+    expect(warnings.messages).toEqual([])
   })
 
   it.each<[string, Parameters<typeof respond<QueryEvent>>[0]]>([

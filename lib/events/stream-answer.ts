@@ -1,0 +1,28 @@
+import { defaultIfEmpty, defer, filter, map, type Observable, take } from 'rxjs'
+import { type Payload, payloadBytes } from '../payload'
+
+/** A stream of Node, or a `ReadableStream` such as the body of `fetch`. */
+export const isStream = (value: unknown): value is AsyncIterable<Payload> =>
+  Symbol.asyncIterator in Object(value) && ('pipe' in Object(value) || 'getReader' in Object(value))
+
+/**
+ * Emits all bytes of a stream, or `undefined` if it is empty. It stops reading as soon as it has more than `limit`
+ * bytes, and emits those, so that they fail like any other answer that is too large.
+ */
+export const readAnswer = (stream: AsyncIterable<Payload>, limit: number): Observable<Buffer | undefined> =>
+  defer(() => {
+    const pieces: Buffer[] = []
+    let size = 0
+    const collect = (piece: Payload): number => {
+      const bytes = payloadBytes(piece)
+      if (bytes) pieces.push(bytes)
+      return (size += bytes?.length ?? 0)
+    }
+    // `takeWhile` and `toArray` would make the bundle for scripts larger.
+    return defer(() => stream).pipe(
+      filter((piece) => collect(piece) > limit),
+      take(1),
+      defaultIfEmpty(undefined),
+      map(() => (size > 0 ? Buffer.concat(pieces) : undefined)),
+    )
+  })

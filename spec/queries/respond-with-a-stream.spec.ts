@@ -1,0 +1,42 @@
+import { spawn } from 'node:child_process'
+import { PassThrough, Readable } from 'node:stream'
+import { createClient, respond } from 'serfx'
+import { TestAgent } from 'serfx/testing'
+import { observe } from '../support/observe/recording'
+import { recordWarnings } from '../support/observe/warnings'
+
+/** The answer of a service, or else the `reason` or the message of its error. */
+async function answerOf(project: () => unknown): Promise<string | undefined> {
+  await using agent = await TestAgent.start()
+  using client = createClient({ port: agent.port, authKey: '' })
+  const onError = (error: unknown) => (error as { reason?: string }).reason ?? (error as Error).message
+  const handled = observe(client.stream('query').pipe(respond(project as () => string, { onError })))
+  await agent.streaming('query')
+  const answer = agent.query('health', '', { timeout: 20_000 })
+  await handled.reaches(1)
+  await agent.stop()
+  return (await answer)?.text
+}
+
+function* endless(): Generator<string> {
+  for (;;) yield 'y\n'.repeat(100)
+}
+
+it.each<[string, () => unknown, string | undefined]>([
+  ['the stdout of a child', () => spawn('sh', ['-c', 'echo ok; sleep 0.1; echo DOWN']).stdout, 'ok\nDOWN\n'],
+  ['a character in two pieces', () => Readable.from([Buffer.of(0xc3), Buffer.of(0xbc)]), 'ü'],
+  ['a promise of a stream', () => Promise.resolve(Readable.from(['a', '', 'b'])), 'ab'],
+  ['a ReadableStream', () => Readable.toWeb(Readable.from(['a', 'b'])), 'ab'],
+  ['an empty stream', () => Readable.from([]), undefined],
+  ['a stream that fails', () => new PassThrough().destroy(new Error('broken')), 'broken'],
+])('respond reads a stream to its end: %s', async (_, project, expected) => {
+  using warnings = recordWarnings()
+  expect(await answerOf(project)).toBe(expected)
+  expect(warnings.messages).toEqual([])
+})
+
+it('respond stops reading a stream that is too large for an answer', async () => {
+  const stream = Readable.from(endless())
+  expect(await answerOf(() => stream)).toBe('TOO_LARGE')
+  expect(stream.destroyed).toBe(true)
+})
