@@ -46,11 +46,12 @@ const THEMES: Weights[] = [
   NO_FAULTS,
   ALL,
   { ...NO_FAULTS, serve: 60, userQuery: 120, drain: 16 },
-  { ...NO_FAULTS, keepTags: 50, retag: 40, until: 30, tags: 20, drain: 10 },
+  { ...NO_FAULTS, keepTags: 50, retag: 40, until: 20, untilAndTags: 20, tags: 10, drain: 10 },
   { ...ALL, ...NO_END, listen: 50, monitor: 16, userEvent: 120, log: 30, cut: 50, unsubscribe: 30 },
   { ...ALL, serve: 40, userQuery: 80 },
   { ...ALL, ...NO_END, keepTags: 50, retag: 40, until: 20, wipeTags: 20 },
   { ...ALL, ...NO_END, membership: 40, lookup: 16, member: 80, cut: 30, restart: 20 },
+  { ...ALL, ...NO_END, membership: 40, lookup: 60, member: 0, rest: 20, restart: 50, stop: 20 },
   { ...ALL, signal: 60, ask: 16, cut: 40, drop: 60 },
   { ...ALL, ...NO_END, event: 60, members: 40, tags: 20, cut: 40, drop: 40, freeze: 20 },
 ]

@@ -52,7 +52,7 @@ export class Sequence {
       this.check(({ onDraining }) => onDraining?.(world))
     })
     for (const step of world.plan.steps) {
-      if (step.name === 'rest') await this.rest()
+      if (step.name === 'rest') await this.rest(step.variant)
       else if (step.name in CALLS) this.call(step)
       else {
         const done = { ...CLUSTER, ...FAULTS }[step.name]?.run(world, step.variant, world.nextId())
@@ -61,7 +61,7 @@ export class Sequence {
       await this.pause(step.pause ?? 0)
       if (world.statuses.includes('closed') && world.uses.at(-1)?.isLate) break
     }
-    await this.rest()
+    await this.rest(world.plan.steps.length)
     await this.end()
   }
 
@@ -85,12 +85,14 @@ export class Sequence {
     const uses$ = defer(() => {
       const id = world.nextId()
       const isLate = world.endingAt !== undefined
+      const connection = { status: world.client.toJSON().status, connections: world.connectedAt.length }
       const call = CALLS[name]?.run(world, variant, id) as Call | undefined
       if (!call) return EMPTY
       const { source$, ...facts } = call
       const { calm, neverGivesUp } = world
       const use = {
         ...facts,
+        ...connection,
         call: name,
         id,
         began: now(),
@@ -116,7 +118,10 @@ export class Sequence {
       `${use.call} ${use.id} has ${use.ended} after ${now() - use.began} ms. ${use.error?.message ?? ''}`
     world.uses.push(use)
     return tap({
-      next: (value) => use.values.push(value),
+      next: (value) => {
+        use.values.push(value)
+        this.check(({ onValue }) => onValue?.(use, world))
+      },
       complete: () => {
         use.ended = 'completed'
         if (world.isLeaving && use.isEndless && !use.keeper?.releasedAt) world.markEnding()
@@ -126,18 +131,28 @@ export class Sequence {
         const failed = Object.assign(use, { ended: 'failed', error: error as SerfError })
         this.check(({ onError }) => onError?.(failed, world), where)
       },
-      unsubscribe: () => (use.ended = 'unsubscribed'),
+      unsubscribe: () => {
+        use.ended = 'unsubscribed'
+        use.wasCancelled = use.status !== 'ready' && use.connections === world.connectedAt.length
+      },
     })
   }
 
   /** Ends all faults, waits until the program has made its last call, and checks that the client has caught up. */
-  private async rest(): Promise<void> {
+  private async rest(variant: number): Promise<void> {
     const { world } = this
+    // Of two agents, one may stay down. With a heartbeat, the client must notice a silent agent by itself.
+    const down = world.agents.length > 1 && world.hasHadFault ? world.agents[variant % 3] : undefined
+    const noticesSilence = world.plan.options.heartbeat !== undefined && !world.isLeaving
+    if (down) world.markFault()
+    await down?.test.stop()
     let ids = -1
     while (ids !== world.ids && !world.endingAt) {
       ids = world.ids
-      for (const agent of world.agents) await agent.recover()
+      for (const agent of world.agents) if (agent !== down) await agent.recover()
+      if (!noticesSilence) for (const agent of world.agents) agent.endSilence()
       await sleep(TIME_TO_RECOVER)
+      if (world.running().every(({ call }) => call === 'signal') && variant % 2) await this.idle()
     }
     if (world.endingAt) return
     world.calm ??= {}
@@ -145,21 +160,31 @@ export class Sequence {
     await this.probe()
   }
 
+  private async idle(): Promise<void> {
+    const { world } = this
+    const { ids } = world
+    await sleep(61_000)
+    if (ids === world.ids && !world.endingAt) this.check(({ whenUnused }) => whenUnused?.(world))
+  }
+
   private async probe(): Promise<void> {
     const { world } = this
     const { calm } = world
     const running = world.running()
+    const wasConnected = world.client.toJSON().status === 'ready'
     const found = await promisify(world.client.lookup)('m1.node.serf').then(
       ({ address }) => address,
       (error: unknown) => (error as SerfError).code,
     )
+    const lookup = { found, mayBeOld: !wasConnected || world.agent.test.members.length === 1 }
     const id = world.nextId()
     for (const name of ['userEvent', 'log']) void CLUSTER[name]?.run(world, 0, id)
     for (const { test } of world.agents) test.join({ name: 'm2', tags: { id } })
     await sleep(1_100)
     const uses = running.filter(({ ended }) => !ended)
-    if (world.stayedCalm({ calm }) && !world.endingAt)
-      this.check(({ afterProbe }) => afterProbe?.(world, { id, uses, found }))
+    if (!world.stayedCalm({ calm }) || world.endingAt) return
+    this.check(({ afterProbe }) => afterProbe?.(world, { id, uses, ...lookup }))
+    world.probedAt = now()
   }
 
   private async end(): Promise<void> {

@@ -46,11 +46,14 @@ export class SimulatedAgent {
     return this.test.running ? this.test.faults.accept() : this.test.restart()
   }
 
-  /** Ends all faults but a freeze, which ends by itself. */
+  /** Ends all faults but a freeze, which ends by itself, and a silence. */
   async recover(): Promise<void> {
     this.test.faults.clear()
     await this.start()
     this.test.rejoin()
+  }
+
+  endSilence(): void {
     if (this.wasSilenced) this.test.disconnect('rst')
     this.wasSilenced = false
   }

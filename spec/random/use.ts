@@ -1,5 +1,5 @@
 import type { Subject, Subscription } from 'rxjs'
-import type { SerfError } from 'serfx'
+import type { ClientStatus, SerfError } from 'serfx'
 
 /** One subscription of a call. `retry` and `repeat` make a new one each time. */
 export interface Use extends Facts {
@@ -13,11 +13,16 @@ export interface Use extends Facts {
   readonly neverGivesUp: boolean
   /** Whether the client had already begun to end. */
   readonly isLate: boolean
+  /** The client's status at the beginning, and how often it had been `ready`. */
+  readonly status: ClientStatus
+  readonly connections: number
   readonly values: unknown[]
   /** Of the whole pipeline. */
   readonly subscription: Subscription
   ended?: 'completed' | 'failed' | 'unsubscribed'
   error?: SerfError
+  /** Whether it was unsubscribed while it still waited for its first connection. */
+  wasCancelled?: boolean
 }
 
 /** What a call tells the promises about itself. */
@@ -33,6 +38,10 @@ export interface Facts {
   timeout?: number | undefined
   /** For `tags`: the name of a tag that it sets. */
   tag?: string
+  /** For `lookup`: whom it looks for. */
+  member?: string
+  /** For `membership`: whether it has a `rejoinGrace`. */
+  hasGrace?: boolean
   keeper?: Keeper
   server?: Server
 }

@@ -1,4 +1,5 @@
-import type { ClientStatus } from 'serfx'
+import { connect } from 'node:net'
+import type { Address, ClientStatus } from 'serfx'
 import { Client } from '../../lib/client/client'
 import type { Plan } from './plan'
 import { SimulatedAgent } from './simulated-agent'
@@ -8,6 +9,7 @@ import { now, VirtualClock } from './virtual-time'
 /** A request that an agent has received. */
 interface Request {
   command: string
+  at: number
   /** The id of the call that has caused it, if its body has one. */
   id: string
   /** For `stream`. */
@@ -24,6 +26,14 @@ export class World {
   readonly uses: Use[] = []
   readonly requests: Request[] = []
   readonly statuses: ClientStatus[] = []
+  /** When the client has become `ready`. */
+  readonly connectedAt: number[] = []
+  /** How many sockets it has opened since the last time. Only counted if it has `maxRetries`. */
+  attempts = 0
+  /** The members that a step has changed. */
+  readonly changed = new Set<string>()
+  /** When the latest probe has ended. Then the client knew all members. */
+  probedAt: number | undefined
   /** The user events of the cluster, oldest first. */
   readonly events: string[] = []
   /** How many events there had been at the latest gap. `undefined` before the first. */
@@ -52,11 +62,21 @@ export class World {
   ) {
     const { options, authKey, jitter } = plan
     const addresses = agents.map(({ test }) => `${test.host}:${test.port}`)
+    const countingSocket = ({ host, port }: Address) => {
+      this.attempts++
+      return connect({ host, port, noDelay: true })
+    }
+    const socket = this.maxRetries ? countingSocket : undefined
     this.client = new Client(
-      { ...options, waitOnFirstConnect: this.waitsOnFirstConnect, addresses, authKey },
+      { ...options, waitOnFirstConnect: this.waitsOnFirstConnect, addresses, authKey, socket },
       { clock: this.clock, random: () => jitter },
     )
-    this.client.status$.subscribe((status) => this.statuses.push(status))
+    this.client.status$.subscribe((status) => {
+      this.statuses.push(status)
+      if (status !== 'ready') return
+      this.connectedAt.push(now())
+      this.attempts = 0
+    })
     this.client.gaps$.subscribe(() => (this.eventsBeforeGap = this.events.length))
     this.lastUsed = agents[0]
     for (const agent of agents) this.record(agent)
@@ -75,9 +95,12 @@ export class World {
 
   /** Whether the client keeps trying to connect, whatever happens from now on. */
   get neverGivesUp(): boolean {
+    return this.maxRetries === undefined && (this.waitsOnFirstConnect || this.statuses.includes('ready'))
+  }
+
+  get maxRetries(): number | undefined {
     const { reconnect } = this.plan.options
-    if (reconnect === false || reconnect?.maxRetries) return false
-    return this.waitsOnFirstConnect || this.statuses.includes('ready')
+    return reconnect === false ? 0 : reconnect?.maxRetries
   }
 
   private get waitsOnFirstConnect(): boolean {
@@ -97,6 +120,11 @@ export class World {
   /** Whether there has been no fault since something began. */
   stayedCalm({ calm }: { calm: object | undefined }): boolean {
     return calm !== undefined && calm === this.calm
+  }
+
+  markFault(): void {
+    this.hasHadFault = true
+    this.calm = undefined
   }
 
   /** Called before each call that ends the client, or when the client reports it. */
@@ -121,7 +149,13 @@ export class World {
         Payload?: Buffer
         Type?: string
       }
-      this.requests.push({ command, id: Tags?.id ?? String(Payload), filter: Type, scripts: agent.scripts })
+      this.requests.push({
+        command,
+        at: now(),
+        id: Tags?.id ?? String(Payload),
+        filter: Type,
+        scripts: agent.scripts,
+      })
       this.lastUsed = agent
     })
   }

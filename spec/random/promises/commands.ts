@@ -14,7 +14,7 @@ export const CODES = [...VERDICTS, 'CLOSED', 'TIMEOUT', 'CONNECTION_LOST', 'ECON
 const AFTER_DEADLINE = 5_000
 
 const timeoutOf = ({ call }: Use, { plan }: World): number =>
-  plan.options.timeout ?? { tags: 30_000, leave: 120_000 }[call] ?? 10_000
+  plan.options.timeout ?? { tags: 30_000, untilAndTags: 30_000, leave: 120_000 }[call] ?? 10_000
 
 const timesSent = ({ id }: Use, { requests }: World): number =>
   requests.filter((request) => request.id === id && request.command !== 'respond').length
@@ -74,6 +74,13 @@ export const COMMAND_PROMISES: ManualPromise[] = [
     atEnd(world) {
       for (const use of world.uses)
         ok(timesSent(use, world) <= (use.effects ?? 0), `${use.call} ${use.id} was sent too often`)
+    },
+  },
+  {
+    says: 'If you unsubscribe before the request has been written, it is not sent.',
+    atEnd(world) {
+      for (const use of world.uses)
+        if (use.wasCancelled) equal(timesSent(use, world), 0, `${use.call} was sent`)
     },
   },
   {

@@ -24,6 +24,25 @@ export const ENDING_PROMISES: ManualPromise[] = [
     },
   },
   {
+    says: 'not connected: nothing has needed the connection yet, or for a minute',
+    whenUnused({ client }) {
+      equal(client.toJSON().status, 'idle')
+    },
+  },
+  {
+    says: 'After this many failed attempts, the client gives up, and all waiting commands and streams fail.',
+    onError({ error }, { attempts, maxRetries = 0 }) {
+      if (error.message.includes('maxRetries')) ok(attempts >= maxRetries, `it has made ${attempts} attempts`)
+    },
+  },
+  {
+    says: 'and so does any command or stream that you subscribe to later',
+    onComplete({ call, keeper, status }) {
+      if (status === 'closed' && !keeper?.untilDraining)
+        ok(['drain', 'lookup', 'signal', 'leave'].includes(call), 'it has not failed')
+    },
+  },
+  {
     says: 'Ends the client at once.',
     onError({ error }, { endingAt }) {
       if (error.code === 'CLOSED') ok(endingAt, 'it has failed with CLOSED before the end')
@@ -46,13 +65,17 @@ export const ENDING_PROMISES: ManualPromise[] = [
   {
     says: 'emits once the streams have completed',
     onDraining(world) {
-      for (const { isLate } of world.running('listen')) ok(isLate, 'a stream is still running')
+      // A stream that has just begun may still be inside `subscribe`, and only ends after that.
+      for (const { began } of world.running('listen')) equal(began, now(), 'a stream is still running')
     },
   },
   {
     says: 'The client closes when those in flight have ended.',
-    onComplete({ call }, { client }) {
-      if (call === 'drain') equal(client.toJSON().status, 'closed')
+    onComplete({ call, began }, { client, hasHadFault, uses }) {
+      if (call !== 'drain') return
+      equal(client.toJSON().status, 'closed')
+      const hasHadQueries = uses.some(({ call, server }) => call === 'listen' || server?.arrived.length)
+      if (!hasHadFault && !hasHadQueries) ok(now() - began < 5_000, 'it has waited for nothing')
     },
     onError(use, world) {
       const couldBeSent = world.statuses.includes('ready') || world.stayedCalm(use)

@@ -1,6 +1,7 @@
-import { deepEqual, equal } from 'node:assert/strict'
+import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { Member } from 'serfx'
 import type { Use } from '../use'
+import { now } from '../virtual-time'
 import type { World } from '../world'
 import type { ManualPromise } from './promise'
 
@@ -17,10 +18,27 @@ export const MEMBER_PROMISES: ManualPromise[] = [
     afterProbe: (world, { uses }) => expectList(uses, world),
   },
   {
+    says: 'So after a reconnect, alive members stay in the map for `rejoinGrace` ms even if the agent does not list them.',
+    onValue({ began, hasGrace, values }, { changed, connectedAt, probedAt = -Infinity }) {
+      const firstReconnect = connectedAt.find((time) => time > probedAt) ?? Infinity
+      if (!hasGrace || began > probedAt - 1_000 || now() >= firstReconnect + 10_000) return
+      const members = values.at(-1) as Map<string, Member>
+      for (const name of ['m0', 'm1', 'm2']) ok(changed.has(name) || members.has(name), `${name} is missing`)
+    },
+  },
+  {
+    says: 'It uses the last known members while the agent is down or alone after a restart',
+    onError({ call, began, error, member }, { changed, probedAt = Infinity }) {
+      if (call !== 'lookup' || began < probedAt) return
+      equal(error.code, 'ENOTFOUND')
+      ok(member === 'm3' || changed.size > 0, `it has not found ${member}`)
+    },
+  },
+  {
     says: 'It fails with `ENOTFOUND` if no alive member has the name.',
-    afterProbe({ agent }, { found }) {
-      const member = agent.test.members.find(({ name, status }) => name === 'm1' && status === 'alive')
-      equal(found, member?.addr ?? 'ENOTFOUND')
+    afterProbe({ agent }, { found, mayBeOld }) {
+      const member = agent.test.members.find(({ name }) => name === 'm1')
+      if (member ?? !mayBeOld) equal(found, member?.status === 'alive' ? member.addr : 'ENOTFOUND')
     },
   },
 ]

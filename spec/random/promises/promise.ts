@@ -5,6 +5,8 @@ import type { World } from '../world'
 export interface ManualPromise {
   /** Word for word, without links and emphasis. A spec looks for it in the manual and in the doc comments. */
   says: string
+  /** Called when a subscription has got a value. */
+  onValue?: (use: Use, world: World) => void
   /** Called when a subscription has completed. */
   onComplete?: (use: Use, world: World) => void
   /** Called when a subscription has failed. */
@@ -13,6 +15,8 @@ export interface ManualPromise {
   atRest?: (world: World) => void
   /** Called at rest, a good second after the cluster has sent an event, logged a line and changed a member. */
   afterProbe?: (world: World, probe: Probe) => void
+  /** Called when nothing has been subscribed for over a minute. */
+  whenUnused?: (world: World) => void
   /** Called when `draining$` emits. */
   onDraining?: (world: World) => void
   /** Called when the client has ended. */
@@ -26,6 +30,8 @@ export interface Probe {
   uses: readonly Use[]
   /** What `lookup` has found for `m1` just before: an address, or the code of its error. */
   found: string
+  /** Whether it may have used members that the agent no longer lists, after a new connection or a restart. */
+  mayBeOld: boolean
 }
 
 /** For a promise that holds however a subscription ends. */

@@ -38,6 +38,17 @@ export const STREAM_PROMISES: ManualPromise[] = [
     },
   },
   {
+    says: 'shares one stream among all subscribers of a filter, and keeps it for at least 30 s',
+    atEnd({ hasHadFault, requests }) {
+      const openedAt = new Map<string, number>()
+      for (const { filter, at } of hasHadFault ? [] : requests) {
+        if (filter === undefined) continue
+        ok(at - (openedAt.get(filter) ?? 0) >= 30_000, `it has opened ${filter} again`)
+        openedAt.set(filter, at)
+      }
+    },
+  },
+  {
     says: "Emits the agent's log line by line",
     atEnd({ uses }) {
       for (const { values } of only('monitor', uses)) {
@@ -64,7 +75,8 @@ export const STREAM_PROMISES: ManualPromise[] = [
     atEnd(world) {
       for (const { server, ended } of world.uses) {
         for (const { code, message } of server?.errors ?? [])
-          ok(CODES.includes(code) && (world.hasHadFault || world.wasCutShort), message)
+          // Once another pipeline has answered, a drain does not wait for this one's commands.
+          ok(code === 'CLOSED' || (CODES.includes(code) && world.hasHadFault), message)
         if (!server?.answers || ended === 'unsubscribed' || world.wasCutShort) continue
         for (const query of server.arrived)
           if (world.stayedCalm(query)) equal(world.answers.get(query.text), query.text)

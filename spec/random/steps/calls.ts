@@ -1,7 +1,18 @@
 /** What a program does with its client. */
 import { promisify } from 'node:util'
-import { BehaviorSubject, defer, filter, identity, map, type Observable, skip, Subject, tap } from 'rxjs'
-import { parse, type QueryEvent, respond, type SerfError } from 'serfx'
+import {
+  BehaviorSubject,
+  defer,
+  delayWhen,
+  filter,
+  identity,
+  map,
+  type Observable,
+  skip,
+  Subject,
+  tap,
+} from 'rxjs'
+import { type MembershipOptions, parse, type QueryEvent, respond, type SerfError } from 'serfx'
 import { QUERY_TIME } from '../simulated-agent'
 import type { Keeper, Server } from '../use'
 import { now, sleep } from '../virtual-time'
@@ -17,17 +28,7 @@ export const CALLS: Steps = {
     weight: 8,
     run: ({ client }, _, id) => ({ source$: client.event('e', id, { coalesce: false }), ...ONE_EFFECT }),
   },
-  tags: {
-    weight: 6,
-    run(world, _, id) {
-      // If it can, it sets a tag that a `keepTags` is about to remove.
-      const tag =
-        keepers(world)
-          .find(({ releasedAt }) => releasedAt)
-          ?.names.at(-1) ?? 'id'
-      return { source$: world.client.tags({ id, [tag]: id }), tag, ...ONE_EFFECT }
-    },
-  },
+  tags: { weight: 6, run: (world, _, id) => setTag(world, 'id', id) },
   query: {
     weight: 4,
     run: ({ client }, _, id) => ({
@@ -54,6 +55,7 @@ export const CALLS: Steps = {
     weight: 4,
     run: ({ client }, variant) => ({
       source$: defer(() => promisify(client.lookup)(`m${variant % 4}.node.serf`)),
+      member: `m${variant % 4}`,
       commands: 1,
     }),
   },
@@ -67,8 +69,10 @@ export const CALLS: Steps = {
   monitor: { weight: 4, run: ({ client }) => endless(client.monitor('info')) },
   membership: {
     weight: 6,
-    run: ({ client }, variant) =>
-      endless(client.membership(choose(variant, {}, { resync: 0 }, { rejoinGrace: 0 }))),
+    run({ client }, variant) {
+      const options: MembershipOptions = choose(variant, {}, { resync: 0 }, { rejoinGrace: 0 })
+      return { ...endless(client.membership(options)), hasGrace: options.rejoinGrace !== 0 }
+    },
   },
 
   keepTags: { weight: 8, run: keepTags },
@@ -79,13 +83,12 @@ export const CALLS: Steps = {
     keeper.names.push(`k${id}`)
     keeper.tags$.next(tagsOf(id))
   }),
-  until: action(4, (world, variant) => {
-    const waiting = keepers(world).filter(({ until$ }) => until$.observed)
-    const keeper = pick(waiting, variant)
-    if (!keeper || world.endingAt) return
-    keeper.releasedAt = now()
-    keeper.until$.next()
-  }),
+  until: action(4, release),
+  /** Sets a tag that a `keepTags` is about to remove. */
+  untilAndTags: {
+    weight: 2,
+    run: (world, variant, id) => setTag(world, release(world, variant)?.names.at(-1) ?? 'id', id),
+  },
 
   /** Lets the inner call begin at a change of the status, at a gap, or at the end. */
   signal: {
@@ -119,7 +122,8 @@ export const CALLS: Steps = {
   leave: {
     weight: 1,
     run(world) {
-      Object.assign(world, { isLeaving: true, wasCutShort: true, hasHadFault: true, calm: undefined })
+      world.markFault()
+      world.isLeaving = world.wasCutShort = true
       return { source$: world.client.leave(), commands: 1 }
     },
   },
@@ -128,6 +132,21 @@ export const CALLS: Steps = {
 const endless = (source$: Observable<unknown>): Call => ({ source$, isEndless: true })
 
 export const keepers = (world: World): Keeper[] => world.running().flatMap(({ keeper }) => keeper ?? [])
+
+const setTag = ({ client }: World, tag: string, id: string): Call => ({
+  source$: client.tags({ id, [tag]: id }),
+  tag,
+  ...ONE_EFFECT,
+})
+
+/** Lets the `until` of a `keepTags` emit. */
+function release(world: World, variant: number): Keeper | undefined {
+  const waiting = keepers(world).filter(({ until$ }) => until$.observed)
+  const keeper = world.endingAt ? undefined : pick(waiting, variant)
+  if (keeper) keeper.releasedAt = now()
+  keeper?.until$.next()
+  return keeper
+}
 
 const tagsOf = (id: string): Record<string, string> => ({ role: id, [`k${id}`]: 'kept' })
 
@@ -172,6 +191,8 @@ function serve(world: World, variant: number): Call {
   const server: Server = { answers: parser !== refuse && answer !== decline, arrived: [], errors: [] }
   const source$ = world.client.stream(variant < 45 ? 'query:q0' : 'query:q1').pipe(
     tap(({ text }) => server.arrived.push({ text, calm: world.calm })),
+    // Some queries are outside of `parse` and `respond` for a while.
+    variant % 7 < 3 ? delayWhen(() => sleep(2_000)) : identity,
     parser ? parse<QueryEvent, typeof parser>(parser, { onError: decline }) : identity,
     respond(answer, { onError: (error) => void server.errors.push(error as SerfError) }),
   )

@@ -13,7 +13,8 @@ export const CLUSTER: Steps = {
   log: action(4, ({ agents }, _, id) => {
     for (const [index, { test }] of agents.entries()) test.log(`line ${id} of agent ${index}`)
   }),
-  member: action(10, ({ agents }, variant, id) => {
+  member: action(10, ({ agents, changed }, variant, id) => {
+    changed.add(`m${variant % 4}`)
     for (const { test } of agents) changeMember(test, variant, id)
   }),
   /** The sequence itself carries this out: it ends all faults, and checks the promises that hold at rest. */

@@ -12,7 +12,7 @@ const COMMANDS = [
 const fault = (weight: number, run: (agent: SimulatedAgent, variant: number) => unknown): StepKind => ({
   weight,
   run(world, variant) {
-    Object.assign(world, { hasHadFault: true, calm: undefined })
+    world.markFault()
     const result = run((variant >= 45 && pick(world.agents, variant)) || world.agent, variant)
     return result instanceof Promise ? result : undefined
   },
