@@ -123,21 +123,20 @@ describe('membership', () => {
     'of the members %s with %j reads the list after %d ms without an event',
     async (names, options, time) => {
       const { clock, readings } = following(names, options)
-      await clock.pass(50) // It has read the list before and after it opened the stream.
       await clock.pass(50 + time - 1)
-      expect(readings()).toBe(2)
+      expect(readings()).toBe(1)
       await clock.pass(1)
-      expect(readings()).toBe(3)
+      expect(readings()).toBe(2)
     },
   )
 
   it('with resync: 0 reads the list only after events', async () => {
     const { clock, event, readings } = following('ab', { resync: 0 })
     await clock.pass(1_000_000)
-    expect(readings()).toBe(2) // before and after it opened the stream
+    expect(readings()).toBe(1)
     event()
     await clock.pass(0)
-    expect(readings()).toBe(3)
+    expect(readings()).toBe(2)
   })
 
   it('keeps the place of each member, and the object of each that has not changed', async () => {
@@ -317,7 +316,7 @@ describe('membership', () => {
     const late = observe(client.membership())
     expect(late.values).toEqual(maps.values)
     expect(late.values[0]).toBe(same.values[0])
-    expect(readings()).toBe(2) // before and after it opened the stream
+    expect(readings()).toBe(1)
     for (const one of [maps, same, late]) one.unsubscribe()
     expect(clock.due({ held: true })).toEqual([])
   })

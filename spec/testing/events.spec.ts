@@ -238,3 +238,16 @@ it('requests$ emits every request with its body', async () => {
     { command: 'tags', body: { Tags: { a: 'b' }, DeleteTags: [] } },
   ])
 })
+
+it.each(['*', 'user'] as const)(
+  'streaming(%j) also waits until membership() has read the list',
+  async (filter) => {
+    await using agent = await TestAgent.start({ members: [{ name: 'db' }], quiescentPeriod: 0 })
+    using client = createClient({ port: agent.port, authKey: '' })
+    observe(client.stream('user'))
+    const maps = observe(client.membership())
+    await agent.streaming(filter)
+    agent.fail('db')
+    expect((await maps.reaches(2)).map((members) => members.get('db')?.status)).toEqual(['alive', 'failed'])
+  },
+)

@@ -92,7 +92,7 @@ export function membershipOf(
     const interval = Math.max(POLL_INTERVAL, size() * POLL_INTERVAL_PER_MEMBER)
     return after$(Math.min(interval, CLUSTER_RESYNC), clock)
   }).pipe(take(1), repeat())
-  // The list is also read once the stream is open, because it may have changed before.
+  // On each connection, the list is first read right after the stream is opened, so that no change is missed.
   const mayHaveChanged$ = ownStreams.of(MEMBER_EVENT_TYPES, (events$) => merge(events$ ?? poll$, of('now')))
   /** Emits when the last known members are better than waiting. */
   const noAnswer$ = merge(
@@ -108,7 +108,7 @@ export function membershipOf(
 
   return defer(() => {
     /** Whether the list may have changed since it was last requested. */
-    const outdated = new BehaviorSubject(true)
+    const outdated = new BehaviorSubject(false)
     let wasReadInGrace = false
     let stopFollowing: (() => void) | undefined
     const updated$ = defer(() =>
@@ -133,7 +133,6 @@ export function membershipOf(
       map(() => known.current(rejoinGrace)),
       filter((members) => members !== undefined),
       distinctUntilChanged(sameObjects),
-      // `takeUntil` subscribes to the events before the list is read, so no change is missed.
       takeUntil(ended$),
       finalize(() => stopFollowing?.()),
     )

@@ -18,16 +18,10 @@ import {
 import { TimeoutError } from '../../errors'
 import type { Run } from '../../protocol/call'
 import { type AgentStats, statsCall } from '../../protocol/calls/agent'
-import { type EventFilter, type EventOf, streamCall } from '../../protocol/calls/events'
+import { type EventFilter, type EventOf, NO_EVENTS, streamCall } from '../../protocol/calls/events'
 import type { ClientStatus } from '../status'
 
 type Scripts = AgentStats['event_handlers']
-
-/**
- * A stream that is safe beside any script, and only keeps the client connected. An agent handles queries that begin
- * with `_serf_` itself. Source: serf/internal_query.go, `stream`.
- */
-const NO_EVENTS = 'query:_serf_nothing'
 
 /**
  * Whether a script gets any event of these filters. The keys are `*:`, `TYPE:` and `TYPE:NAME`.

@@ -130,6 +130,12 @@ export function streamCall<F extends EventFilter>(filter: F | readonly F[]): Cal
   return callOf('stream', { body: { Type: filterText(filter) }, read })
 }
 
+/**
+ * The filter of a stream that gets no events, and only keeps a client connected. An agent handles queries that begin
+ * with `_serf_` itself. Source: serf/internal_query.go, `stream`.
+ */
+export const NO_EVENTS = 'query:_serf_nothing'
+
 /** Selects the events of a stream: all of them, a type, or the user events or queries of one name. */
 export type EventFilter = '*' | 'user' | 'query' | MemberEventType | `user:${string}` | `query:${string}`
 

@@ -1,6 +1,8 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
 import { firstValueFrom, Subject } from 'rxjs'
+import { MEMBER_EVENT_TYPES } from '../../events/event'
+import { NO_EVENTS } from '../../protocol/calls/events'
 import { shown } from '../../support/arguments'
 import { afterReading } from '../../support/next-turn'
 import { warn } from '../../support/warning'
@@ -13,6 +15,8 @@ import { type ReceivedRequest, Session } from './session'
 
 /** 5,000 checks take about 50 ms. A client needs less to open a stream. A timer would not work with fake timers. */
 const CHECKS_FOR_NEW_STREAM = 5_000
+
+const OWN_FILTERS = [MEMBER_EVENT_TYPES.join(), 'query:keep-tags']
 
 /** In ms. jest and vitest end a test after 5 s, and then cannot say what it has waited for. */
 const WARN_AFTER = 4_000
@@ -64,6 +68,13 @@ export class AgentServer {
 
   /** Resolves when streams deliver all events of this filter. For `*`, any stream is enough. */
   async streaming(filter: string): Promise<void> {
+    await this.streamsFor(filter)
+    // A program that listens has also read the members, but `membership()` first waits for the reply to `stats`.
+    for (let check = 0; check < CHECKS_FOR_NEW_STREAM && [...this.clients].some(isAboutToStream); check++)
+      await afterReading()
+  }
+
+  private async streamsFor(filter: string): Promise<void> {
     const isDeliveredBy = (streams: readonly Stream[]) =>
       filter.split(',').every((wanted) => streams.some((stream) => delivers(stream, wanted)))
     // An earlier test may have left streams open, because a client keeps a stream for a while after its last subscriber
@@ -99,6 +110,12 @@ export class AgentServer {
     socket.once('close', () => this.clients.delete(client))
     this.agent.log.write('info', `agent.ipc: Accepted client: ${client.address}`)
   }
+}
+
+/** Whether a client has begun `membership` or `keepTags`, and has not opened their stream yet. */
+function isAboutToStream({ isOpen, streams }: ConnectedClient): boolean {
+  const filters = Array.from(streams.values(), ({ filter = '' }) => filter)
+  return isOpen && filters.includes(NO_EVENTS) && !filters.some((filter) => OWN_FILTERS.includes(filter))
 }
 
 /** Whether a stream delivers the events of one entry of a filter. For `*`, any stream is enough, but no monitor. */
