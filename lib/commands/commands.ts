@@ -367,6 +367,12 @@ export interface QueryCommand {
 
 /** The type of `ask`. Its value is the response, or its data if you pass the `parse` option. */
 export interface AskCommand {
+  (
+    node: string,
+    name: string,
+    payload?: Payload,
+    options?: AskOptions & { parse?: undefined },
+  ): Observable<QueryResponse>
   <P extends Parser<QueryResponse>>(
     node: string,
     name: string,

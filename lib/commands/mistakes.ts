@@ -32,7 +32,8 @@ function guarded(name: string, parameters: string, method: Method): Method {
   const usage = `${name}(${parameters})`
   const instead = INSTEAD[name]
   return (...given) => {
-    if (typeof given.at(-1) === 'function' && given.length <= count + 1)
+    const last = given.findLastIndex((each) => each !== undefined)
+    if (typeof given[last] === 'function' && last <= count)
       throw new TypeError(
         `${name} takes no callback: write ${usage}.subscribe(callback), or await firstValueFrom(${usage})`,
       )
@@ -46,7 +47,7 @@ function guarded(name: string, parameters: string, method: Method): Method {
 
 /** Frameworks and operators pass several arguments, so only a single one counts, or those of `forceLeave`. */
 function selectsMembers(method: string, [first, ...more]: readonly unknown[]): boolean {
-  if (more.length > 0 && !(isPlainObject(more[0]) && 'prune' in more[0])) return false
+  if (more.some((each) => each !== undefined) && !(isPlainObject(more[0]) && 'prune' in more[0])) return false
   if (typeof first === 'string') return !isSignal(first)
   if (!isPlainObject(first)) return false
   // `then` may pass on an event, the stats or a member. But `leave(member)` would end the wrong agent.

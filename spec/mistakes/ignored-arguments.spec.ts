@@ -25,6 +25,7 @@ describe('an argument that cannot be meant', () => {
 
   it.each<[keyof Client, unknown[], string]>([
     ['leave', ['db-1'], 'forceLeave(node)'],
+    ['leave', ['db-1', undefined], 'forceLeave(node)'],
     ['leave', ['db-1', { prune: true }], 'forceLeave(node)'],
     ['leave', [{ node: 'db-1', timeout: 5_000 }], 'forceLeave(node)'],
     ['leave', [{ node: 'db-1', prune: true }], 'forceLeave(node)'],
@@ -79,6 +80,8 @@ it.each<[keyof Client, unknown[]]>([
   ['leave', ['SIGTERM']],
   ['leave', [{ type: 'user', name: 'shutdown' }]],
   ['leave', [new Error('no')]],
+  ['drain', [new Event('abort')]],
+  ['drain', [['SIGTERM', 15]]],
   ['close', [listener]],
 ])('%s ignores the arguments %j, which a framework or a promise may pass', (method, given) => {
   using warnings = recordWarnings()

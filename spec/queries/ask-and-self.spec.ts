@@ -123,7 +123,9 @@ it('ask with parse emits the data, or fails with an error that has the response 
   expect(error.response?.text).toBe('Read-only file system')
   expect(inspect(error) + JSON.stringify(error)).not.toContain('Read-only')
 
-  const response = await valueOf(client.ask('web-1', 'disk', 'ok'))
+  // eslint-disable-next-line @typescript-eslint/no-unsafe-argument -- options of the type `any` have no `parse`
+  const response = await valueOf(client.ask('web-1', 'disk', 'ok', JSON.parse('{}')))
+  expect(response.text).toBe('ok')
   const double: Pick<typeof client, 'ask'> = { ask: () => of(response) }
   expect(await valueOf(double.ask('web-1', 'disk'))).toBe(response)
 })

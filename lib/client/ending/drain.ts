@@ -1,5 +1,5 @@
 import type { Observable } from 'rxjs'
-import { checkMilliseconds, withDefaults } from '../../support/arguments'
+import { checkMilliseconds, isPlainObject, withDefaults } from '../../support/arguments'
 
 /** The type of `drain`. */
 export interface DrainCommand {
@@ -8,11 +8,13 @@ export interface DrainCommand {
 }
 
 /**
- * The option `timeout` of `drain`, in ms; 0 is no limit. Two arguments are ignored, because `switchMap(client.drain)`
- * passes a value and its index instead of options.
+ * The option `timeout` of `drain`, in ms; 0 is no limit. As a callback, `drain` gets other things than options: a value
+ * and its index from `switchMap`, or an event, an error or an array from a listener or a promise. These are ignored.
  */
 export function drainTimeout(given: readonly unknown[]): number {
-  const [options = {}] = given.length === 1 ? given : []
+  const [first] = given
+  const isOtherObject = typeof first === 'object' && first && !isPlainObject(first) && !('timeout' in first)
+  const [options = {}] = given.length === 1 && !isOtherObject ? given : []
   const { timeout } = withDefaults(options as { timeout?: number }, { timeout: 0 }, 'the options of drain')
   return checkMilliseconds(timeout, 0, 'the option timeout')
 }
