@@ -11,8 +11,8 @@ const ROOM = 830
 /** The header of a MessagePack string. */
 const BYTES_PER_STRING = 3
 /**
- * How many queries run at once. A full query needs a gossip packet of its own, and an agent sends 15 of them a second,
- * so further queries would only wait in its queue until their deadline.
+ * How many queries run at once. A full query needs a gossip packet of its own, and each node repeats it about 8 times,
+ * so only about two pass in a second. Further queries would only wait in the agent's queue until their deadline.
  */
 const CONCURRENT_QUERIES = 4
 

@@ -105,8 +105,9 @@ export abstract class Commands {
    * Marks a failed member as left, and emits `undefined` when the agent is done. Nothing is sent until you subscribe.
    * An unknown name is not an error.
    *
-   * Check first that the member is not alive. Pruning an alive member blocks `members` on every agent of the cluster
-   * for 6 s. Without `prune`, the agent may go on listing it as `leaving` in a cluster of two.
+   * Check first that the member is not alive. If you prune an alive member, the others can lose it for more than a
+   * minute, and their `members` is blocked for 6 s. Without `prune`, the agent may go on listing it as `leaving` in a
+   * cluster of two.
    * @param options.prune Whether the cluster also forgets the member. Default: false.
    * @throws TypeError for an empty name.
    * @example
@@ -262,7 +263,7 @@ export abstract class Commands {
    * selects nobody. With `until: 'everyone'` or `until.share`, it causes an `RpcError` (`INVALID_FILTER`) instead,
    * which also ends a `Connection`.
    * @param payload Agents limit the encoded query to 1,024 bytes by default. The query's name, its filters and the name
-   *   of your node all count, so a long host name leaves about 840 bytes. If you raise that limit, a query above about
+   *   of your node all count, so a long host name leaves about 830 bytes. If you raise that limit, a query above about
    *   1,300 bytes reaches no other node.
    * @throws RangeError for a number that is out of range; TypeError for an empty name or an unknown option.
    * @example

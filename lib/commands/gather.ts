@@ -30,7 +30,8 @@ export interface GatherOptions extends Pick<
 > {
   /**
    * How many more times to ask the nodes that have not answered. If a node's answer was lost, it handles the query
-   * again. Each round may take a whole `timeout`, or several if more than about 60 nodes are silent. Default: 0.
+   * again. Each round may take a whole `timeout`, or several if more than about 50 nodes are silent. Gossip carries
+   * only about two full queries a second, so retries with a large payload are slow. Default: 0.
    */
   retries?: number | undefined
   /** A schema or a function that reads each response, as for the {@link parse} operator. */
