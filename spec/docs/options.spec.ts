@@ -3,74 +3,75 @@ import { join } from 'node:path'
 import { connect, createClient, filterMembers, parse, respond } from 'serfx'
 import { events } from 'serfx/handler'
 import { AsyncJob } from 'serfx/jobs'
-import { TestAgent } from 'serfx/testing'
+import { runHandler, TestAgent } from 'serfx/testing'
 
 const root = join(__dirname, '../..')
-const page = readFileSync(join(root, 'docs/options.md'), 'utf8')
+const page = readFileSync(join(root, 'docs/api.md'), 'utf8')
 
-/** The tables of the page: what stands in the heading above each, and the names in its first column. */
+/** The lists of options: the name in the heading above each, and the names with which its items begin. */
 const documented = new Map(
-  page
-    .split(/^### /m)
-    .slice(1)
-    .map((section) => {
-      const [, heading = ''] = /^`([^`]+)`/.exec(section) ?? []
-      const firstCells = section.match(/^\| `[^|]+/gm)?.join() ?? ''
-      return [heading, firstCells.match(/\w+/g) ?? []]
-    }),
+  page.split(/^#+ /m).flatMap((section) => {
+    const [, heading = ''] = /^`([^`(]+)/.exec(section) ?? []
+    const names = section
+      .match(/^\* `[`\w, ]+`:/gm)
+      ?.join()
+      .match(/\w+/g)
+    return names ? [[heading, names] as const] : []
+  }),
 )
 
 const client = createClient()
 
-/** What takes the options of each table. */
-const takers: Record<string, (options: never, agent: TestAgent) => unknown> = {
-  ConnectionOptions: (options) => connect(options),
-  ClientOptions: createClient,
-  ReconnectOptions: (reconnect) => createClient({ reconnect }),
-  'event()': (options) => client.event('x', '', options),
-  'forceLeave()': (options) => client.forceLeave('x', options),
-  'join()': (options) => client.join('x', options),
-  MemberFilter: client.membersFiltered,
-  AskOptions: (options) => client.ask('x', 'x', '', options),
-  QueryOptions: (options) => client.query('x', '', options),
-  QueryEnd: (until) => client.query('x', '', { until }),
-  GatherOptions: (options) => client.gather('x', '', options),
-  ParseOptions: (options) => parse(({ text }) => text, options),
-  ReachabilityOptions: client.reachability,
-  MembershipOptions: client.membership,
-  KeepTagsOptions: (options) => client.keepTags({}, options),
-  'drain()': (options) => client.drain(options),
-  NearestOptions: client.nearest,
-  RespondOptions: (options) => respond(() => '', options),
-  MemberCriteria: (criteria) => filterMembers(criteria),
-  EventSources: events,
-  AsyncJobOptions: (options) => new AsyncJob(options),
-  TestAgentOptions: (options) => TestAgent.start(options),
-  'agent.userEvent()': (options, agent) => agent.userEvent('x', '', options),
-  'agent.query()': (options, agent) => agent.query('x', '', options),
-  RestartOptions: (options, agent) => agent.restart(options),
-  'fault.drop()': (options, agent) => agent.faults.next('members').drop('rst', options),
+/** For each list: what takes its options, and the name of their type if it has one. */
+const takers: Record<string, [take: (options: never, agent: TestAgent) => unknown, type?: string]> = {
+  connect: [(options) => connect(options), 'ConnectionOptions'],
+  createClient: [createClient, 'ClientOptions'],
+  reconnect: [(reconnect) => createClient({ reconnect }), 'ReconnectOptions'],
+  'client.event': [(options) => client.event('x', '', options)],
+  'client.forceLeave': [(options) => client.forceLeave('x', options)],
+  'client.join': [(options) => client.join('x', options)],
+  'client.membersFiltered': [client.membersFiltered, 'MemberFilter'],
+  'client.ask': [(options) => client.ask('x', 'x', '', options), 'AskOptions'],
+  'client.query': [(options) => client.query('x', '', options), 'QueryOptions'],
+  until: [(until) => client.query('x', '', { until }), 'QueryEnd'],
+  'client.gather': [(options) => client.gather('x', '', options), 'GatherOptions'],
+  parse: [(options) => parse(({ text }) => text, options), 'ParseOptions'],
+  'client.reachability': [client.reachability, 'ReachabilityOptions'],
+  'client.membership': [client.membership, 'MembershipOptions'],
+  'client.keepTags': [(options) => client.keepTags({}, options), 'KeepTagsOptions'],
+  'client.drain': [(options) => client.drain(options)],
+  'client.nearest': [client.nearest, 'NearestOptions'],
+  respond: [(options) => respond(() => '', options), 'RespondOptions'],
+  filterMembers: [(criteria) => filterMembers(criteria), 'MemberCriteria'],
+  events: [events, 'EventSources'],
+  'new AsyncJob': [(options) => new AsyncJob(options), 'AsyncJobOptions'],
+  'TestAgent.start': [(options) => TestAgent.start(options), 'TestAgentOptions'],
+  'agent.userEvent': [(options, agent) => agent.userEvent('x', '', options)],
+  'agent.query': [(options, agent) => agent.query('x', '', options)],
+  'agent.restart': [(options, agent) => agent.restart(options), 'RestartOptions'],
+  'fault.drop': [(options, agent) => agent.faults.next('members').drop('rst', options)],
+  runHandler: [(settings) => runHandler('true', { type: 'user', name: 'x' }, settings), 'HandlerSettings'],
 }
 
-test('every options object has a table, and no table is invented', () => {
+test('every options object has a list, and no list is invented', () => {
   const reports = readdirSync(join(root, 'spec/package/api'))
   const api = reports.map((report) => readFileSync(join(root, 'spec/package/api', report), 'utf8')).join('')
   const types = Array.from(
-    api.matchAll(/interface (\w+(?:Options|Filter|End|Criteria|Sources))\b/g),
+    api.matchAll(/interface (\w+(?:Options|Filter|End|Criteria|Sources|Settings))\b/g),
     ([, name]) => name,
   )
-  expect(Object.keys(takers)).toEqual(expect.arrayContaining(types))
+  expect(Object.values(takers).map(([, type]) => type)).toEqual(expect.arrayContaining(types))
   expect([...documented.keys()].sort()).toEqual(Object.keys(takers).sort())
 })
 
-test.each(Object.entries(takers))('%s: the table has exactly the valid options', async (name, take) => {
+test.each(Object.entries(takers))('%s: the list has exactly the valid options', async (name, [take]) => {
   await using agent = await TestAgent.start()
   const refusal = await Promise.resolve()
     .then(() => take({ unknown: 1 } as never, agent))
     .then(String, String)
-  const rows = [
+  const listed = [
     ...(documented.get(name) ?? []),
-    ...(name === 'ClientOptions' ? (documented.get('ConnectionOptions') ?? []) : []),
+    ...(name === 'createClient' ? (documented.get('connect') ?? []) : []),
   ]
-  expect(/valid: (.*)/.exec(refusal)?.[1]?.split(', ').sort()).toEqual(rows.sort())
+  expect(/valid: (.*)/.exec(refusal)?.[1]?.split(', ').sort()).toEqual(listed.sort())
 })

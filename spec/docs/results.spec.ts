@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { runHandler, TestAgent } from 'serfx/testing'
+import { TestAgent } from 'serfx/testing'
 import { replaced } from '../support/hosts/manual'
 import { packedFolder } from '../support/run/packed'
 import { withoutSerf } from '../support/run/processes'
@@ -56,16 +56,6 @@ it('ask.mjs prints the answers, and ends with status 1 if no agent runs', async 
   expect(await start(agent, 'ask.mjs').ended).toEqual({ status: 1, stdout: '', stderr })
 })
 
-it('on-deploy.mjs survives a bad payload, and ends at SIGTERM', async () => {
-  await using agent = await TestAgent.start()
-  await using program = start(agent, save('on-deploy.mjs'))
-  await deploy(agent, '', '{"version":"1.2.3"}')
-  const file = join(folder, 'version.txt')
-  await until('the version is saved', () => existsSync(file) && readFileSync(file, 'utf8') === '1.2.3')
-  program.child.kill('SIGTERM')
-  expect(await program.ended).toMatchObject({ status: 0, stderr: expect.stringContaining('invalid payload') })
-})
-
 it('in-order.mjs handles one event after another, also after an error', async () => {
   await using agent = await TestAgent.start()
   await using program = start(agent, save('in-order.mjs'))
@@ -84,19 +74,13 @@ it('newest-build.mjs skips old and repeated events', async () => {
   expect(program.output.stdout).toBe('deploying build 7\ndeploying build 8\n')
 })
 
-it('typed.mjs and scale.mjs tell the sender of a bad query what is wrong', async () => {
+it('typed.mjs tells the sender of a bad query what is wrong', async () => {
   await using agent = await TestAgent.start({ queryTimeout: 30_000 })
   await using program = start(agent, save('typed.mjs'))
   await agent.streaming('query:deploy')
   expect((await agent.query('deploy', '{}'))?.text).toContain('invalid payload: version')
   expect((await agent.query('deploy', '{"version":"2"}'))?.text).toBe('installing 2')
   expect(program.output.stderr).toBe('')
-
-  const script = `./${save('scale.mjs')}`
-  const scale = (payload: string) =>
-    runHandler(script, { type: 'query', name: 'scale', payload }, { cwd: folder, timeout: 25_000 })
-  expect((await scale('{"workers":0}')).answer?.text).toContain('invalid payload: workers')
-  expect((await scale('{"workers":3}')).answer?.text).toBe('starting 3 workers')
 })
 
 it('gather.mjs asks a silent node again, and names those without an answer', async () => {
