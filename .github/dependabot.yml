@@ -9,7 +9,9 @@ updates:
     allow:
       - dependency-name: msgpackr
       - dependency-name: rxjs
+      # Only rxjs depends on tslib, and by default Dependabot looks at direct dependencies alone.
       - dependency-name: tslib
+        dependency-type: all
     # Leaves the range of the peer dependency rxjs as wide as it is.
     versioning-strategy: increase-if-necessary
     commit-message:

@@ -1,4 +1,4 @@
-# Publishes the version of a tag to npm. CONTRIBUTING.md has the steps of a release.
+# Publishes the version of a tag to npm, as the package's trusted publisher. CONTRIBUTING.md has the steps of a release.
 name: Release
 
 on:
@@ -65,5 +65,3 @@ jobs:
         env:
           # `npm install serfx` must not get a prerelease, such as v2.0.0-rc.1.
           DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}
-          # Only for the first release, because trusted publishing can only be set up for a package that exists.
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
