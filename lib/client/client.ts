@@ -100,7 +100,8 @@ export class Client extends Commands {
 
   /**
    * Emits when `drain()`, `close()` or `leave()` has completed the client's streams, and completes. Late
-   * subscribers get the value too. Use it to stop your program's loops. Subscribing neither connects nor keeps the process alive.
+   * subscribers get the value too. Use it to stop your program's loops. Subscribing neither connects nor keeps the
+   * process alive.
    * @example
    * interval(10_000).pipe(takeUntil(draining$), switchMap(stats)).subscribe()
    */
