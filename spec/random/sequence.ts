@@ -120,6 +120,7 @@ export class Sequence {
     return tap({
       next: (value) => {
         use.values.push(value)
+        if (['membership', 'lookup'].includes(use.call) && !world.hasHadFault) world.listedAt ??= now()
         this.check(({ onValue }) => onValue?.(use, world))
       },
       complete: () => {
@@ -178,13 +179,12 @@ export class Sequence {
     )
     const lookup = { found, mayBeOld: !wasConnected || world.agent.test.members.length === 1 }
     const id = world.nextId()
-    for (const name of ['userEvent', 'log']) void CLUSTER[name]?.run(world, 0, id)
+    for (const step of [CLUSTER['userEvent'], CLUSTER['log'], CALLS['retag']]) void step?.run(world, 0, id)
     for (const { test } of world.agents) test.join({ name: 'm2', tags: { id } })
     await sleep(1_100)
     const uses = running.filter(({ ended }) => !ended)
     if (!world.stayedCalm({ calm }) || world.endingAt) return
     this.check(({ afterProbe }) => afterProbe?.(world, { id, uses, ...lookup }))
-    world.probedAt = now()
   }
 
   private async end(): Promise<void> {

@@ -1,5 +1,5 @@
 import type { Subject, Subscription } from 'rxjs'
-import type { ClientStatus, SerfError } from 'serfx'
+import type { ClientStatus, MembershipOptions, SerfError } from 'serfx'
 
 /** One subscription of a call. `retry` and `repeat` make a new one each time. */
 export interface Use extends Facts {
@@ -21,6 +21,8 @@ export interface Use extends Facts {
   readonly subscription: Subscription
   ended?: 'completed' | 'failed' | 'unsubscribed'
   error?: SerfError
+  /** For `membership`: the time of the latest fault before which its map was up to date. */
+  currentAt?: number
   /** Whether it was unsubscribed while it still waited for its first connection. */
   wasCancelled?: boolean
 }
@@ -38,10 +40,10 @@ export interface Facts {
   timeout?: number | undefined
   /** For `tags`: the name of a tag that it sets. */
   tag?: string
-  /** For `lookup`: whom it looks for. */
+  /** For `lookup` and `ask`. */
   member?: string
-  /** For `membership`: whether it has a `rejoinGrace`. */
-  hasGrace?: boolean
+  /** For `membership`. */
+  options?: MembershipOptions
   keeper?: Keeper
   server?: Server
 }
@@ -61,7 +63,7 @@ export interface Keeper {
 export interface Server {
   /** Whether it answers the queries that reach it. */
   readonly answers: boolean
-  readonly arrived: { text: string; calm: object | undefined }[]
+  readonly arrived: { text: string; at: number; calm: object | undefined }[]
   /** What `respond` has passed to `onError`. */
   readonly errors: SerfError[]
 }

@@ -32,8 +32,10 @@ export class World {
   attempts = 0
   /** The members that a step has changed. */
   readonly changed = new Set<string>()
-  /** When the latest probe has ended. Then the client knew all members. */
-  probedAt: number | undefined
+  /** When the client has first got a list of members, without a fault before. */
+  listedAt: number | undefined
+  /** When each user event was fired. */
+  readonly firedAt = new Map<string, number>()
   /** The user events of the cluster, oldest first. */
   readonly events: string[] = []
   /** How many events there had been at the latest gap. `undefined` before the first. */
@@ -48,6 +50,7 @@ export class World {
   hasHadFault = false
   /** When the client has begun to end. */
   endingAt: number | undefined
+  closedAt: number | undefined
   /** Whether `leave` has been called. It ends the client later, or not at all. */
   isLeaving = false
   /** Whether the client was ended without time to finish its work. */
@@ -73,6 +76,7 @@ export class World {
     )
     this.client.status$.subscribe((status) => {
       this.statuses.push(status)
+      if (status === 'closed') this.closedAt = now()
       if (status !== 'ready') return
       this.connectedAt.push(now())
       this.attempts = 0
@@ -123,6 +127,8 @@ export class World {
   }
 
   markFault(): void {
+    for (const use of this.running('membership'))
+      if (this.calm && use.values.length > 0 && use.began < now()) use.currentAt = now()
     this.hasHadFault = true
     this.calm = undefined
   }
@@ -135,6 +141,7 @@ export class World {
   /** Both agents deliver each event, as they would in one cluster. */
   fire(text: string, except?: SimulatedAgent): void {
     this.events.push(text)
+    this.firedAt.set(text, now())
     for (const { test } of this.agents)
       if (test.running && test !== except?.test) test.userEvent('e', text, { coalesce: false })
   }

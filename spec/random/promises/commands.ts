@@ -48,6 +48,14 @@ export const COMMAND_PROMISES: ManualPromise[] = [
     },
   },
   {
+    says: 'Asks one node a question, emits its response, and completes.',
+    onError(use, world) {
+      const canAnswer =
+        ['m1', 'm2'].includes(use.member ?? '') && world.changed.size === 0 && !world.hasHadFault
+      if (use.call === 'ask' && canAnswer) equal(use.error.code, 'CLOSED')
+    },
+  },
+  {
     says: 'It counts from the subscription, and includes connecting.',
     ...onEitherEnd((use, world) => {
       const { began, commands = Infinity, queries = 0 } = use

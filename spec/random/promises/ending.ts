@@ -7,6 +7,7 @@ export const ENDING_PROMISES: ManualPromise[] = [
     says: '`client.status$` emits the current status and each change',
     atRest({ client, statuses }) {
       equal(statuses.at(-1), client.toJSON().status)
+      if (statuses.at(-1) === 'ready') equal(client.lastError, undefined)
     },
     atEnd({ statuses }) {
       ok(
@@ -25,8 +26,9 @@ export const ENDING_PROMISES: ManualPromise[] = [
   },
   {
     says: 'not connected: nothing has needed the connection yet, or for a minute',
-    whenUnused({ client }) {
+    whenUnused({ agents, client }) {
       equal(client.toJSON().status, 'idle')
+      for (const { test } of agents) equal(test.connections, 0, 'a connection is still open')
     },
   },
   {
@@ -41,6 +43,12 @@ export const ENDING_PROMISES: ManualPromise[] = [
       if (status === 'closed' && !keeper?.untilDraining)
         ok(['drain', 'lookup', 'signal', 'leave'].includes(call), 'it has not failed')
     },
+  },
+  {
+    says: 'Commands and queries that are still waiting fail with `ConnectionError` (`CLOSED`)',
+    ...onEitherEnd(({ began, server }, { closedAt }) => {
+      if (closedAt && !server) equal(now(), Math.max(began, closedAt), 'it has outlived the client')
+    }),
   },
   {
     says: 'Ends the client at once.',
@@ -81,6 +89,15 @@ export const ENDING_PROMISES: ManualPromise[] = [
       const couldBeSent = world.statuses.includes('ready') || world.stayedCalm(use)
       if (!use.isLate && !world.wasCutShort && couldBeSent && use.call !== 'lookup')
         ok(use.error.code !== 'CLOSED', 'a drain has interrupted it')
+    },
+  },
+  {
+    says: '`drain` waits for each query until it is answered, or for 5 s from its arrival.',
+    onComplete({ call }, world) {
+      if (call !== 'drain' || world.wasCutShort) return
+      for (const query of world.uses.flatMap(({ server }) => server?.arrived ?? []))
+        if (world.stayedCalm(query) && !world.answers.has(query.text))
+          ok(now() - query.at >= 5_000, `it has not waited for the query ${query.text}`)
     },
   },
   {

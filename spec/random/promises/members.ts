@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from 'node:assert/strict'
+import { deepEqual, equal, notDeepEqual, ok } from 'node:assert/strict'
 import type { Member } from 'serfx'
 import type { Use } from '../use'
 import { now } from '../virtual-time'
@@ -14,22 +14,30 @@ function expectList(uses: readonly Use[], { agent }: World): void {
 export const MEMBER_PROMISES: ManualPromise[] = [
   {
     says: 'Emits a map of all members by name, as the agent lists them, and a new map after each change',
-    atRest: (world) => expectList(world.running(), world),
+    onValue({ call, values }) {
+      if (call === 'membership') notDeepEqual(values.at(-1), values.at(-2))
+    },
+    atRest(world) {
+      // Some changes cause no event, and only `resync` finds those.
+      const uses = world.running().filter(({ options }) => options?.resync !== 0 || world.changed.size === 0)
+      expectList(uses, world)
+    },
     afterProbe: (world, { uses }) => expectList(uses, world),
   },
   {
     says: 'So after a reconnect, alive members stay in the map for `rejoinGrace` ms even if the agent does not list them.',
-    onValue({ began, hasGrace, values }, { changed, connectedAt, probedAt = -Infinity }) {
-      const firstReconnect = connectedAt.find((time) => time > probedAt) ?? Infinity
-      if (!hasGrace || began > probedAt - 1_000 || now() >= firstReconnect + 10_000) return
+    onValue({ currentAt, options, values }, { changed, connectedAt }) {
+      if (options?.rejoinGrace === 0 || !currentAt) return
+      const firstReconnect = connectedAt.find((time) => time >= currentAt) ?? Infinity
+      if (now() >= firstReconnect + 10_000) return
       const members = values.at(-1) as Map<string, Member>
       for (const name of ['m0', 'm1', 'm2']) ok(changed.has(name) || members.has(name), `${name} is missing`)
     },
   },
   {
     says: 'It uses the last known members while the agent is down or alone after a restart',
-    onError({ call, began, error, member }, { changed, probedAt = Infinity }) {
-      if (call !== 'lookup' || began < probedAt) return
+    onError({ call, began, error, member }, { changed, listedAt = Infinity }) {
+      if (call !== 'lookup' || began <= listedAt) return
       equal(error.code, 'ENOTFOUND')
       ok(member === 'm3' || changed.size > 0, `it has not found ${member}`)
     },

@@ -13,7 +13,7 @@ export interface ManualPromise {
   onError?: (use: Use & Required<Pick<Use, 'error'>>, world: World) => void
   /** Called when all faults are over, and the client has had time to catch up. */
   atRest?: (world: World) => void
-  /** Called at rest, a good second after the cluster has sent an event, logged a line and changed a member. */
+  /** Called at rest, a good second after an event, a line of the log, a changed member and new tags. */
   afterProbe?: (world: World, probe: Probe) => void
   /** Called when nothing has been subscribed for over a minute. */
   whenUnused?: (world: World) => void

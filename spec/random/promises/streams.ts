@@ -38,6 +38,14 @@ export const STREAM_PROMISES: ManualPromise[] = [
     },
   },
   {
+    says: 'You only get events that happen after you have subscribed.',
+    atEnd({ firedAt, uses }) {
+      for (const use of only('listen', uses))
+        for (const text of textsOf(use))
+          ok(Number(firedAt.get(text)) >= use.began, `the event ${text} is older`)
+    },
+  },
+  {
     says: 'shares one stream among all subscribers of a filter, and keeps it for at least 30 s',
     atEnd({ hasHadFault, requests }) {
       const openedAt = new Map<string, number>()

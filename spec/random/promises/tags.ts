@@ -11,11 +11,20 @@ const onCalmEnd =
     if (use.keeper && world.stayedCalm(use) && !world.wasCutShort && !use.isLate) check(use.keeper, world)
   }
 
+function expectTags(world: World): void {
+  for (const { names } of keepers(world)) equal(world.agent.tags[names.at(-1) ?? ''], 'kept')
+}
+
 export const TAG_PROMISES: ManualPromise[] = [
   {
     says: 'A service uses `keepTags`, which sets its tags again whenever the agent loses them',
+    atRest: expectTags,
+    afterProbe: expectTags,
+  },
+  {
+    says: 'It emits `undefined` when the tags are set',
     atRest(world) {
-      for (const { names } of keepers(world)) equal(world.agent.tags[names.at(-1) ?? ''], 'kept')
+      for (const { values } of world.running('keepTags')) ok(values.length > 0, 'it has not emitted')
     },
   },
   {

@@ -48,7 +48,7 @@ export const CALLS: Steps = {
     weight: 4,
     run: ({ client }, variant, id) => ({
       source$: client.ask(`m${variant % 4}`, 'ask', id, { timeout }),
-      ...{ commands: 2, queries: 1, effects: 1 },
+      ...{ commands: 2, queries: 1, effects: 1, member: `m${variant % 4}` },
     }),
   },
   lookup: {
@@ -71,7 +71,7 @@ export const CALLS: Steps = {
     weight: 6,
     run({ client }, variant) {
       const options: MembershipOptions = choose(variant, {}, { resync: 0 }, { rejoinGrace: 0 })
-      return { ...endless(client.membership(options)), hasGrace: options.rejoinGrace !== 0 }
+      return { ...endless(client.membership(options)), options }
     },
   },
 
@@ -190,7 +190,7 @@ function serve(world: World, variant: number): Call {
   )
   const server: Server = { answers: parser !== refuse && answer !== decline, arrived: [], errors: [] }
   const source$ = world.client.stream(variant < 45 ? 'query:q0' : 'query:q1').pipe(
-    tap(({ text }) => server.arrived.push({ text, calm: world.calm })),
+    tap(({ text }) => server.arrived.push({ text, at: now(), calm: world.calm })),
     // Some queries are outside of `parse` and `respond` for a while.
     variant % 7 < 3 ? delayWhen(() => sleep(2_000)) : identity,
     parser ? parse<QueryEvent, typeof parser>(parser, { onError: decline }) : identity,
