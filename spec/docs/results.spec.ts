@@ -96,6 +96,20 @@ it('gather.mjs asks a silent node again, and names those without an answer', asy
   expect(stdout).toBe('lossy 0.7\nweb-1 0.7\nsilent has not answered\ndown has not answered\n')
 })
 
+it.each(['install-key', 'list-keys', 'remove-key'] as const)(
+  'rotate-key.mjs ends with status 1 if only its own agent takes part in %s, as after a restart',
+  async (command) => {
+    const [encryptKey = '', NEW_KEY = ''] = [1, 2].map((byte) => Buffer.alloc(32, byte).toString('base64'))
+    await using agent = await TestAgent.start({ encryptKey, members: [{}, {}] })
+    agent.faults.next(command).reply({ error: '', body: { NumNodes: 1, NumResp: 1, Keys: { [NEW_KEY]: 1 } } })
+    const program = save('rotate-key.mjs', (code) => replaced(code, 'process.env.NEW_KEY', `'${NEW_KEY}'`))
+    expect(await start(agent, program, '3').ended).toMatchObject({
+      ...{ status: 1, stdout: '' },
+      stderr: expect.stringContaining('only 1 have answered'),
+    })
+  },
+)
+
 it('every-node.mjs never restarts a job twice, and ends with status 1 if an answer is missing', async () => {
   await using agent = await TestAgent.start({ name: 'web-1' })
   const words: string[] = []

@@ -127,7 +127,9 @@ it.concurrent(
       },
     })
     const [here, there] = [network.host(1), network.host(2)]
-    const send = (word: string) => outcomeOf(runFromManual(here, 'every-node.mjs', [word, '2']))
+    const send = (word: string, ...since: string[]) =>
+      outcomeOf(runFromManual(here, 'every-node.mjs', [word, '2', ...since]))
+    const secondsFromNow = (seconds: number) => String(Math.floor(Date.now() / 1_000) + seconds)
     const checkWhenFinished = () =>
       eventually(async () => {
         const outcome = await send('check')
@@ -143,6 +145,9 @@ it.concurrent(
     const slow = await send('restart')
     there.write('delay', '')
     const succeeded = await checkWhenFinished()
+    const [recent] = await send('check', secondsFromNow(-600))
+    const [tooOld] = await send('check', secondsFromNow(1))
+    expect({ recent, tooOld }).toEqual({ recent: 0, tooOld: 1 })
     there.write('backup', '#!/bin/sh\nexit 3\n')
     await send('restart')
     const failed = await checkWhenFinished()

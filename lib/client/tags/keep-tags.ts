@@ -43,7 +43,8 @@ import { WantedTags } from './wanted-tags'
 export interface KeepTagsOptions {
   /**
    * When this Observable emits, the tags are removed and `keepTags` completes. A tag stays if another program on the
-   * node keeps it with `keepTags` too. Removing them takes about a second, and never more than 5 s.
+   * node keeps it with `keepTags` too. Removing them takes about a second. If the agent does not answer within 5 s,
+   * `keepTags` completes all the same, and the tags stay.
    */
   until?: Observable<unknown> | undefined
 }

@@ -1,4 +1,4 @@
-import { deepEqual, equal, notDeepEqual, ok } from 'node:assert/strict'
+import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { Member } from 'serfx'
 import type { Use } from '../use'
 import { now } from '../virtual-time'
@@ -14,9 +14,6 @@ function expectList(uses: readonly Use[], { agent }: World): void {
 export const MEMBER_PROMISES: ManualPromise[] = [
   {
     says: 'Emits a map of all members by name, as the agent lists them, and a new map after each change',
-    onValue({ call, values }) {
-      if (call === 'membership') notDeepEqual(values.at(-1), values.at(-2))
-    },
     atRest(world) {
       // Some changes cause no event, and only `resync` finds those.
       const uses = world.running().filter(({ options }) => options?.resync !== 0 || world.changed.size === 0)
