@@ -51,7 +51,7 @@ function selectsMembers(method: string, [first, ...more]: readonly unknown[]): b
   if (typeof first === 'string') return !isSignal(first)
   if (!isPlainObject(first)) return false
   // `then` may pass on an event, the stats or a member. But `leave(member)` would end the wrong agent.
-  const isResult = 'type' in first || 'agent' in first || (method === 'members' && 'addr' in first)
+  const isResult = 'type' in first || 'agent' in first || (method === 'members' && 'port' in first)
   return !isResult && ['name', 'node', 'status', 'tags'].some((key) => Reflect.get(first, key) !== undefined)
 }
 

@@ -87,10 +87,9 @@ function withoutValues(message: string, payload: string): string {
 function stringsIn(payload: string): Set<string> | undefined {
   const strings = new Set<string>()
   try {
-    JSON.parse(
-      payload,
-      (_, value: unknown) => void (typeof value === 'string' && value && strings.add(value)),
-    )
+    JSON.parse(payload, (_, value: unknown) => {
+      if (typeof value === 'string' && value !== '') strings.add(value)
+    })
     return strings
   } catch {
     return undefined
