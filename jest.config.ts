@@ -4,6 +4,9 @@ import type { Config } from 'jest'
 // `AGENTS=test` is for a machine without Serf: specs that need the real agent alone count as skipped there.
 if (process.env['AGENTS'] === 'test') process.env['MISSING_PROGRAMS'] ??= 'serf'
 
+// No spec leaves the machine, and Node takes three times as long to start if it has to read these certificates.
+delete process.env['NODE_EXTRA_CA_CERTS']
+
 const config: Config = {
   ...(process.env['MISSING_PROGRAMS'] && {
     testEnvironment: '<rootDir>/spec/support/run/without-programs.ts',
@@ -12,7 +15,7 @@ const config: Config = {
   globalTeardown: '<rootDir>/spec/support/run/build-teardown.ts',
   setupFilesAfterEnv: ['<rootDir>/spec/support/run/list-lengths.ts'],
   testMatch: ['<rootDir>/spec/**/*.spec.ts'],
-  testSequencer: '<rootDir>/spec/support/hosts/hosts-first.cjs',
+  testSequencer: '<rootDir>/spec/support/run/slow-first.cjs',
   // `npm test` checks the types before it runs jest, so each file is only translated (`isolatedModules`).
   transform: { '\\.ts$': ['ts-jest', { tsconfig: 'tsconfig.json', diagnostics: { ignoreCodes: [151002] } }] },
   moduleNameMapper: {

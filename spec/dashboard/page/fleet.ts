@@ -168,7 +168,8 @@ it.concurrent('a link scrolls to its member, and a filter or a new order scrolls
   }
 })
 
-it.concurrent('an outage among 2,000 members shows its size and its zone', async () => {
+// Not concurrent: while other specs block this process, the dashboard would miss its agent's heartbeat.
+it('an outage among 2,000 members shows its size and its zone', async () => {
   await using agent = await startFleet(2_000)
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url, LAPTOP)

@@ -2,7 +2,8 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
-const TSC = require.resolve('typescript/bin/tsc')
+/** The fastest compiler. spec/package/types.spec.ts tries the others. */
+const TSC = join(__dirname, '../../../node_modules/typescript-7/bin/tsc')
 const OPTIONS = ['--target', 'es2022', '--module', 'node20', '--strict', '--types', 'node']
 
 /** Compiles TypeScript in a script folder against the types of the packed package, as a user does. */
