@@ -70,12 +70,7 @@ export class KnownMembers {
 
   /** Takes over the agent's list. The map stays the same object if nothing has changed. */
   update(listed: readonly Member[]): void {
-    const { beforeRestart } = this
-    const [self] = listed
-    if (beforeRestart && self && listed.length === 1)
-      this.beforeRestart = new Map(beforeRestart).set(self.name, self)
-    else this.beforeRestart = undefined
-
+    this.updateBeforeRestart(listed)
     const { members = new Map<string, Member>(), unconfirmed } = this
     if (this.graceLeft(this.longestGrace) <= 0) unconfirmed.clear()
     if (unconfirmed.size > 0) for (const { name } of listed) unconfirmed.delete(name)
@@ -94,6 +89,18 @@ export class KnownMembers {
       for (const name of next.keys()) if (!names.has(name) && !unconfirmed.has(name)) next.delete(name)
     }
     this.members = next
+  }
+
+  /** The map stays the same object if it can, because `lookup` works out the host names of each new one. */
+  private updateBeforeRestart(listed: readonly Member[]): void {
+    const [self] = listed
+    if (!this.beforeRestart || !self || listed.length > 1) {
+      this.beforeRestart = undefined
+      return
+    }
+    const before = this.beforeRestart.get(self.name)
+    if (!before || !sameMember(before, self))
+      this.beforeRestart = new Map(this.beforeRestart).set(self.name, self)
   }
 
   private onDisconnected(isLoss: boolean): void {
