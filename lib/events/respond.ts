@@ -124,7 +124,7 @@ export function isQuery<E>(event: E): event is E & Query & Answerable {
 }
 
 /** No agent sends a longer answer: it keeps 8 KiB of a script's output, and no UDP packet has more than 64 KiB. */
-const mostBytesFor = (event: Query): number => (ANSWER in event ? 65_536 : 8_192)
+const mostBytesFor = (event: Query): number => ('environment' in event ? 8_192 : 65_536)
 
 /** Makes `drain()` wait until `answered$` has ended. */
 const holdingUpDrain = <T>(event: Query, answered$: Observable<T>): Observable<T> =>

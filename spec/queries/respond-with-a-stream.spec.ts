@@ -1,8 +1,10 @@
 import { spawn } from 'node:child_process'
 import { PassThrough, Readable } from 'node:stream'
-import { createClient, respond } from 'serfx'
+import { of } from 'rxjs'
+import { createClient, type Payload, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
+import { valuesOf } from '../support/observe/values'
 import { recordWarnings } from '../support/observe/warnings'
 
 /** The answer of a service, or else the `reason` or the message of its error. */
@@ -39,4 +41,11 @@ it('respond stops reading a stream that is too large for an answer', async () =>
   const stream = Readable.from(endless())
   expect(await answerOf(() => stream)).toBe('TOO_LARGE')
   expect(stream.destroyed).toBe(true)
+})
+
+it('respond does not cut a long stream short for a query with its own respond', async () => {
+  const send = jest.fn((answer?: Payload) => of(answer))
+  const pieces = Array<string>(20).fill('x'.repeat(1_000))
+  await valuesOf(of({ respond: send }).pipe(respond(() => Readable.from(pieces))))
+  expect(send.mock.calls[0]?.[0]).toHaveLength(20_000)
 })
