@@ -153,6 +153,19 @@ it.concurrent('says that an action is under way, sends it once, and reports its 
   }
 })
 
+it.concurrent('a focused field has one focus ring', async () => {
+  await using agent = await TestAgent.start({ name: API })
+  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['event'] })
+  await using page = await open(dashboard.url)
+  await filledForm(page, 'Event', { Event: 'deploy' })
+  const withRing = `[...document.querySelectorAll('#actions *')]
+    .filter((element) => getComputedStyle(element).outlineStyle !== 'none').map(({ innerText }) => innerText.trim())`
+  for (const label of ['Payload', 'Coalesce']) {
+    await page.keyboard.press('Tab')
+    expect(await page.evaluate(withRing)).toEqual([label])
+  }
+})
+
 it.concurrent('forces a member to leave and prunes it, unless it has come back meanwhile', async () => {
   await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ['force-leave'] })
