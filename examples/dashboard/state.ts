@@ -132,6 +132,7 @@ export interface ShownEvent {
   /** What an update has changed, as in `version 1.5.0 → 1.6.0`. */
   change?: string | undefined
   ltime?: number
+  /** A user event or query from the agent's log has neither `ltime` nor `payload`. */
   payload?: ShownPayload
   /** Serf delivers old events again after an agent has restarted. */
   redelivered?: boolean | undefined

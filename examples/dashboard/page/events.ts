@@ -54,7 +54,16 @@ function row(event: ShownEvent): TemplateResult {
       ${change ? changeText(change) : nothing}
     </summary>
     ${names.length > NAMES_SHOWN && isOpen(key) ? html`<p class="more">${nameList(names)}</p>` : nothing}
+    ${whyNoPayload(event)}
   </details>`
+}
+
+function whyNoPayload({ type, payload }: ShownEvent): TemplateResult | typeof nothing {
+  if (payload !== undefined || (type !== 'user' && type !== 'query')) return nothing
+  return html`<p class="more">
+    The payload is not shown: the agent has a script for ${type === 'user' ? 'user events' : 'queries'}, so
+    the dashboard reads them from its log, which has only their names.
+  </p>`
 }
 
 function description({ type, names, payload, completeUntil }: ShownEvent): TemplateResult {
@@ -76,4 +85,5 @@ const GAPS: Readonly<Record<string, string>> = {
   replaced: 'Another agent took over.',
   restarted: 'The dashboard was restarted.',
   dropped: 'The agent dropped events, because one of its clients was too slow.',
+  skipped: 'The agent logged faster than the dashboard could read, so lines of the log may be missing too.',
 }

@@ -14,7 +14,9 @@ import {
 import { connect } from 'serfx'
 import { nextAgent, seesBetter } from '../failover'
 import type { Cluster } from './cluster'
-import { every, readAgent } from './read-agent'
+import { every } from './every'
+import { LogReader } from './log-reader'
+import { readAgent } from './read-agent'
 
 export interface AgentOptions {
   /** `host:port` of each agent, all of one cluster. serfx accepts this form as its option `host`. */
@@ -37,6 +39,7 @@ export function followAgents({ addresses, authKey = '' }: AgentOptions, cluster:
   const checks = addresses.map((address, index) => check(address, authKey, cluster).pipe(map(() => index)))
   /** Emits the index of each agent that has just answered. */
   const checked$ = addresses.length > 1 ? merge(...checks).pipe(share()) : EMPTY
+  const logReader = new LogReader(cluster)
   let current = -1
   const followed$ = defer(() => {
     current = nextAgent(cluster.state.agents, current)
@@ -50,7 +53,7 @@ export function followAgents({ addresses, authKey = '' }: AgentOptions, cluster:
         return leads.get(index) === CHECKS_TO_SWITCH
       }),
     )
-    return readAgent(address, authKey, cluster).pipe(
+    return readAgent(address, authKey, cluster, logReader).pipe(
       catchError((error: unknown) => {
         cluster.setDisconnected(address, error)
         return EMPTY

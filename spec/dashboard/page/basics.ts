@@ -4,6 +4,8 @@ import type { AddressInfo } from 'node:net'
 import type { Locator, Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
 import { ACTIONS } from '../../../examples/dashboard/state'
+import { SerfAgent } from '../../support/agents/serf-agent'
+import { serf } from '../../support/agents/serf-command'
 import { until } from '../../support/time/until'
 import { API, CLUSTER, dashboardOf, DB, event, filledForm, member, names, WEB_1, WEB_2 } from '../dashboard'
 import { built, context, open } from './browser'
@@ -171,6 +173,22 @@ it.concurrent('shows events and the log, once each, over restarts of the agent',
   expect(await event(page, 'unseen').count()).toBe(0)
   await page.getByRole('button', { name: 'Resume' }).click()
   await event(page, 'unseen').waitFor()
+})
+
+it.concurrent('an open row says why an event of a type with a script has no payload', async () => {
+  await using agent = await SerfAgent.start({ name: API, config: { event_handlers: ['user:deploy=true'] } })
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  await member(page, API).waitFor()
+  await serf(agent, 'event', '-coalesce=false', 'deploy', 'release-7')
+  await serf(agent, 'query', '-timeout=10ms', 'uptime')
+  const [deploy, uptime] = [event(page, 'deploy'), event(page, 'uptime')]
+  await uptime.click()
+  expect(await deploy.innerText()).toMatch(/^[\d:]+\s+user\s+deploy\s*$/)
+  await deploy.click()
+  expect(await deploy.innerText()).toMatch(/deploy\s+The payload is not shown: .* a script for user events/)
+  // This query was streamed, and its payload is empty.
+  expect(await uptime.innerText()).toMatch(/uptime\s+ltime 1\s*$/)
 })
 
 it.concurrent('takes no action from the page of another site', async () => {

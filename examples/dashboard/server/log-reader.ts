@@ -1,0 +1,78 @@
+import type { Cluster } from './cluster'
+import { eventIn, type LoggedEvent, reportsDrop, startedIn } from './log'
+import { newLines } from './log-overlap'
+import { LoggedRedeliveries } from './logged-redeliveries'
+
+/** Losses that are less than this far apart are one burst, and share a gap, in ms. */
+const BURST_PAUSE = 2_000
+/** A burst that goes on gets another gap after this long, in ms. */
+const BURST_LENGTH = 10_000
+
+export interface Visit {
+  address: string
+  /** All lines that the agent has kept. */
+  lines: readonly string[]
+  /** Whether this is the first visit of a connection. */
+  isFirst: boolean
+  /** The types of events that arrive by stream, and so must not be taken from the log. */
+  streamed: readonly LoggedEvent['type'][]
+  /** The ltime that the agent's next user event will have. */
+  agentLtime: number
+}
+
+/** Turns visits to the agents' logs into lines, events and gaps. It outlasts connections, so nothing comes twice. */
+export class LogReader {
+  /** The lines of the last visit to each agent. */
+  readonly #kept = new Map<string, readonly string[]>()
+  /** The address of the last visit. */
+  #address: string | undefined
+  #highestLtime = 0
+  #redeliveries: LoggedRedeliveries | undefined
+  #lastLossAt = 0
+  #lastGapAt = 0
+
+  constructor(private readonly cluster: Cluster) {}
+
+  read(visit: Visit): void {
+    const { address, isFirst, agentLtime } = visit
+    const { lines, complete } = newLines(this.#kept.get(address) ?? [], visit.lines)
+    this.#kept.set(address, visit.lines)
+    this.#highestLtime = Math.max(this.#highestLtime, agentLtime)
+    this.cluster.addLogLines(lines)
+
+    // A new connection needs no gap from here, because it has its own.
+    if (isFirst) this.cluster.setDetails({ started: startedIn(visit.lines) })
+    else if (lines.some(reportsDrop)) this.#addGap('dropped')
+    else if (!complete) this.#addGap('skipped')
+
+    // After a restart or a failover, the dashboard cannot tell which events of the log it has already counted.
+    const isSameLog = !isFirst || (complete && address === this.#address)
+    if (isSameLog) this.#addEvents(lines, visit)
+    else if (this.#address !== undefined) this.#redeliveries = new LoggedRedeliveries(this.#highestLtime)
+    this.#address = address
+  }
+
+  #addEvents(lines: readonly string[], { streamed, agentLtime }: Visit): void {
+    const events = lines.flatMap((line) => eventIn(line) ?? []).filter(({ type }) => !streamed.includes(type))
+    const userEvents = events.filter(({ type }) => type === 'user')
+    const old = new Set(this.#redeliveries?.oldAmong(userEvents, lines, agentLtime))
+    const at = Date.now()
+    this.cluster.addEvents(
+      events.map((event) => ({
+        at,
+        type: event.type,
+        names: [event.name],
+        ...(old.has(event) && { redelivered: true }),
+      })),
+    )
+  }
+
+  #addGap(reason: 'dropped' | 'skipped'): void {
+    const at = Date.now()
+    const isSameBurst = at - this.#lastLossAt < BURST_PAUSE && at - this.#lastGapAt < BURST_LENGTH
+    this.#lastLossAt = at
+    if (isSameBurst) return
+    this.#lastGapAt = at
+    this.cluster.addEvents([{ at, type: 'gap', names: [reason] }])
+  }
+}
