@@ -178,6 +178,36 @@ describe('parse', () => {
     expect(inspect(error)).not.toContain('hunter2')
   })
 
+  const reasonFor = async (thrown: string, payload: string) => {
+    const [error] = (await parsed(() => Promise.reject(new Error(thrown)), payload)).errors
+    return error?.message.replace(/^.*invalid payload: /, '')
+  }
+
+  it.each([
+    ['a trimmed string', '{"token":" s3cret\\n"}', 'unknown token "s3cret"', 'unknown token "…"'],
+    ['a part of a string', '{"auth":"Bearer Hunter2Secret"}', 'bad `Hunter2Secret`', 'bad `…`'],
+    ['a part after an apostrophe', '["Bearer Hunter2Secret"]', "can't use 'Hunter2Secret'", "can't use '…'"],
+    ['a string in brackets', '{"token":"Hunter2Secret"}', 'bad token [Hunter2Secret]', 'bad token […]'],
+    ['a number', '{"pin":4711}', 'wrong PIN "4711"', 'wrong PIN "…"'],
+    ['an appended object', 'x', 'ends early: {"pin":4711,"ke', 'ends early: …'],
+    ['an indented object', 'x', 'refused {\n  "pin": 4711\n}', 'refused …'],
+    ['an appended array', 'x', 'ends early [true,4711,"ke', 'ends early …'],
+    ['an appended array of one number', 'x', 'ends early [4711]', 'ends early …'],
+  ])('hides what a message quotes from the payload: %s', async (_, payload, thrown, reason) => {
+    expect(await reasonFor(thrown, payload)).toBe(reason)
+  })
+
+  it.each([
+    'hosts[0] must be a string',
+    'racks[0][1] and tags["zone"] are missing',
+    '[deploy] version is missing',
+    '[0] must be a string',
+    'replicas must be in [1, 10]',
+    'expected { version }',
+  ])('keeps the brackets of a message: %s', async (thrown) => {
+    expect(await reasonFor(thrown, '{"hosts":[7]}')).toBe(thrown)
+  })
+
   it('keeps line ends of a name or a key out of its error', async () => {
     const { errors } = await parsed(z.record(z.string(), z.number()), '{"a\\nb\\u001b":"x"}')
     expect(errors[0]?.message).not.toMatch(/\p{Cc}/u)
