@@ -366,9 +366,11 @@ export interface QueryCommand {
   ): Observable<A>
 }
 
+// TypeScript only infers the parameters of a fake or a wrapper if all overloads have the same type parameters.
+/* eslint-disable @typescript-eslint/no-unused-vars, @typescript-eslint/no-unnecessary-type-parameters */
 /** The type of `ask`. Its value is the response, or its data if you pass the `parse` option. */
 export interface AskCommand {
-  (
+  <_Unused extends Parser<QueryResponse>>(
     node: string,
     name: string,
     payload?: Payload,
@@ -380,8 +382,14 @@ export interface AskCommand {
     payload: Payload | undefined,
     options: AskOptions & { parse: P },
   ): Observable<DataOf<P>>
-  (node: string, name: string, payload?: Payload, options?: AskOptions): Observable<QueryResponse>
+  <_Unused extends Parser<QueryResponse>>(
+    node: string,
+    name: string,
+    payload?: Payload,
+    options?: AskOptions,
+  ): Observable<QueryResponse>
 }
+/* eslint-enable @typescript-eslint/no-unused-vars, @typescript-eslint/no-unnecessary-type-parameters */
 
 /** The type of `gather`. Its values are the responses, or their data if you pass the `parse` option. */
 export interface GatherCommand {
