@@ -82,6 +82,8 @@ it.each<[keyof Client, unknown[]]>([
   ['leave', [new Error('no')]],
   ['drain', [new Event('abort')]],
   ['drain', [['SIGTERM', 15]]],
+  ['drain', ['SIGTERM', undefined]],
+  ['drain', [{ reason: 'deploy' }, undefined]],
   ['close', [listener]],
 ])('%s ignores the arguments %j, which a framework or a promise may pass', (method, given) => {
   using warnings = recordWarnings()

@@ -179,6 +179,13 @@ describe.each(agentKinds)('drain, $kind', ({ start }) => {
     expect(await failureOf(client.members())).toMatchObject(CLOSED)
   })
 
+  it('keeps its limit behind a wrapper that adds undefined', async () => {
+    observe(client.query('nobody', '', { timeout: 60_000 }))
+    await valueOf(client.members())
+    const drain = client.drain as (...given: unknown[]) => ReturnType<typeof client.drain>
+    expect(await failureOf(drain({ timeout: 100 }, undefined))).toMatchObject({ code: 'TIMEOUT' })
+  })
+
   it('closes after its limit even if its subscriber has gone', async () => {
     const query = observe(client.query('nobody', '', { timeout: 60_000 }))
     await valueOf(client.members())

@@ -12,9 +12,14 @@ export interface DrainCommand {
  * and its index from `switchMap`, or an event, an error or an array from a listener or a promise. These are ignored.
  */
 export function drainTimeout(given: readonly unknown[]): number {
-  const [first] = given
-  const isOtherObject = typeof first === 'object' && first && !isPlainObject(first) && !('timeout' in first)
-  const [options = {}] = given.length === 1 && !isOtherObject ? given : []
+  const [first, ...more] = given
+  const isObject = typeof first === 'object' && first !== null
+  // A wrapper that passes on its own parameters adds `undefined` after the options.
+  const isOptions =
+    isObject && 'timeout' in first
+      ? more.every((each) => each === undefined)
+      : more.length === 0 && (!isObject || isPlainObject(first))
+  const [options = {}] = isOptions ? given : []
   const { timeout } = withDefaults(options as { timeout?: number }, { timeout: 0 }, 'the options of drain')
   return checkMilliseconds(timeout, 0, 'the option timeout')
 }
