@@ -86,7 +86,7 @@ function noResponse(node: string, acked: boolean, timeout: number): SerfError {
   const within = `within ${timeout} ms (the option timeout)`
   const message = acked
     ? `received the query, but no response came ${within}. Either nothing there answers this query, its handler ` +
-      'failed or was too slow, or the response was lost on the way'
+      'failed or was too slow, the response was lost on the way, or the node has failed since'
     : `did not acknowledge the query ${within}. A packet may have been lost, so ask again`
   return failure('NO_RESPONSE', `${shown(node)} ${message}`, acked ? 'RECEIVED' : 'NOT_RECEIVED')
 }

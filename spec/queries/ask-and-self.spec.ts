@@ -48,7 +48,7 @@ describe.each(agentKinds)('ask and self, $kind', ({ startCluster }) => {
       expect(silent).toMatchObject({
         code: 'NO_RESPONSE',
         reason: 'RECEIVED',
-        message: expect.stringMatching(/"web.1" .* within 200 ms .* failed .* lost/),
+        message: expect.stringMatching(/"web.1" .* within 200 ms .* failed .* lost.* node has failed since/),
       })
       expect(await failureOf(client.ask('web', 'greet'))).toMatchObject({
         code: 'NO_MEMBER',
