@@ -12,13 +12,14 @@ const setSystemctl = (host: Host, script: string): string =>
   host.write('bin/systemctl', `#!/bin/sh\n${script}\n`)
 const NOTE_RESTART = 'echo "$*" >>restarts'
 
-/** Hosts with the handler of the recipe. */
-const startWebHosts = (size: number): Promise<Network> =>
+/** Hosts with the handler of the recipe. Without a service, a stand-in for `curl` says that it answers. */
+const startWebHosts = (size: number, { hasService = false } = {}): Promise<Network> =>
   startCluster(size, {
     config: (host) => {
       host.write('restarts', '')
       host.write('/var/log/.keep', '')
       setSystemctl(host, NOTE_RESTART)
+      if (!hasService) host.write('bin/curl', '#!/bin/sh\n')
       host.env['PATH'] = `${host.folder}/bin:${PATH}`
       return JSON.parse(withPathsOf(host, fromManual('restart-handler.json'))) as Config
     },
@@ -31,6 +32,41 @@ const roll = (host: Host, nodes: number, edit = (code: string) => code): Child =
 
 /** Leaves less time to wait for an answer that does not come. */
 const impatient = (code: string): string => replaced(code, '60_000', '8_000')
+
+/** It listens after the time in its argument. All hosts note their starts and stops in one file. */
+const SERVICE = `
+  const { appendFileSync, writeFileSync } = require('node:fs')
+  writeFileSync('pid', String(process.pid))
+  const server = require('node:http').createServer((_, response) => response.end())
+  setTimeout(() => server.listen(8080, () => appendFileSync('../changes', 'up\\n')), process.argv[2])`
+
+it.concurrent(
+  'a rolling restart waits until a slow service listens, before it stops the next one',
+  async () => {
+    await using network = await startWebHosts(3, { hasService: true })
+    const here = network.host(1)
+    here.write('../changes', '')
+    for (const host of network.hosts) {
+      host.run(['node', host.write('api.cjs', SERVICE), '0'])
+      // As with `Type=simple`, it returns as soon as the process exists.
+      setSystemctl(host, 'kill $(cat pid); echo down >>../changes; node api.cjs 3000 >/dev/null 2>&1 &')
+    }
+    await eventually(() => expect(here.read('../changes')).toBe('up\n'.repeat(3)))
+    await roll(here, 3).succeeded()
+    expect(here.read('../changes')).toBe('up\n'.repeat(3) + 'down\nup\n'.repeat(3))
+  },
+)
+
+it.concurrent('a rolling restart stops at a service that never listens', async () => {
+  await using network = await startWebHosts(2, { hasService: true })
+  // Of two values for an option, curl takes the last.
+  for (const host of network.hosts)
+    host.write('bin/curl', `#!/bin/sh\nPATH=${PATH} exec curl "$@" --retry 1\n`)
+  const program = roll(network.host(1), 2)
+  expect(await program.ended()).toBe(1)
+  expect(program.stderr).toContain('says failed')
+  expect(network.hosts.map(restartsOf).sort()).toEqual([0, 1])
+})
 
 it.concurrent('a rolling restart reaches every node although 5 % of all packets are lost', async () => {
   await using network = await startWebHosts(10)
