@@ -1,9 +1,12 @@
 // Prints the logs of several agents as one, coloured by level.
 //
-//   npx tsx examples/log-tail.ts 10.0.0.1:7373 10.0.0.2:7373
-//   npx tsx examples/log-tail.ts --level warn --match 'memberlist|snapshot' 10.0.0.1:7373
+//   npx tsx examples/log-tail.ts 127.0.0.1:7373 127.0.0.1:7374
+//   npx tsx examples/log-tail.ts --level warn --match 'memberlist|snapshot'
 //
 // Without addresses it uses $SERF_RPC_ADDR. It connects again to an agent that has restarted.
+//
+// Use it only with agents on this machine. An agent falls into a loop if the reader of its log is cut off: see
+// "Following the agent's log" in docs/streams.md.
 import { parseArgs, styleText } from 'node:util'
 import { createClient, type LogLevel } from 'serfx'
 import { catchError, EMPTY, filter, map, merge, mergeMap, type Observable } from 'rxjs'

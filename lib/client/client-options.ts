@@ -51,7 +51,10 @@ export interface ClientOptions extends ConnectionOptions {
    * command is waiting for its reply, after 7 to 14 s.
    */
   heartbeat?: number | undefined
-  /** Whether to watch the agent's log for dropped events, over a second connection. Default: false. */
+  /**
+   * Whether to watch the agent's log for dropped events, over a second connection. Like `monitor`, use it
+   * [only with the agent of your own machine](../../docs/streams.md#following-the-agents-log). Default: false.
+   */
   watchDrops?: boolean | undefined
   /**
    * Whether to retry if the first attempt to connect fails. Meanwhile, commands wait up to their `timeout`. Streams,

@@ -66,6 +66,33 @@ it('in-order.mjs handles one event after another, also after an error', async ()
   )
 })
 
+it('every-node.mjs does not take the output of another script for a success', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1' })
+  agent.onQuery('backup', () => 'handled query\n')
+  const stdout = 'web-1 handled query\n1 of 1 have answered\n'
+  for (const word of ['restart', 'check'])
+    expect(await start(agent, save('every-node.mjs'), word, '1').ended).toEqual({
+      status: 1,
+      stdout,
+      stderr: '',
+    })
+})
+
+it.each([
+  ['succeeds', "'echo', ['disk ok']", /^disk ok\n$/],
+  ['fails', "'sh', ['-c', 'echo disk ok; exit 2']", /^failed: /],
+  ['is missing', "'./no-such-program', []", /^failed: .*ENOENT/],
+])('disk.mjs answers and keeps running if its command %s', async (_, command, answer) => {
+  await using agent = await TestAgent.start({ queryTimeout: 20_000 })
+  await using program = start(
+    agent,
+    save('disk.mjs', (code) => replaced(code, "'df', ['-h', '/']", command)),
+  )
+  await agent.streaming('query:disk')
+  for (let round = 0; round < 2; round++) expect((await agent.query('disk'))?.text).toMatch(answer)
+  expect(program.output.stderr).toBe('')
+})
+
 it('newest-build.mjs skips old and repeated events', async () => {
   await using agent = await TestAgent.start()
   await using program = start(agent, save('newest-build.mjs'))

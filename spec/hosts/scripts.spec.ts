@@ -1,7 +1,8 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { startAgent } from '../support/hosts/cluster'
-import { DEADLINE, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { serfMembers, startAgent } from '../support/hosts/cluster'
+import { DEADLINE, eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { fromManual } from '../support/hosts/manual'
 import { Network } from '../support/hosts/network'
 import { until } from '../support/time/until'
 
@@ -56,3 +57,42 @@ it.concurrent.each([
     for (const file of ['running', 'handled']) rmSync(join(host.folder, file))
   }
 })
+
+it.concurrent(
+  "the manual's log.mjs shows what a script prints, and can be ended while one runs",
+  async () => {
+    await using network = await Network.start(1)
+    const host = network.host(1)
+    const script = host.write('/opt/handler', `${SCRIPT}echo "end of $SERF_USER_EVENT"; exit 1`)
+    const agent = await startAgent(network, host, { event_handlers: [`user=${script}`] })
+    for (const round of ['first', 'second', 'third']) {
+      const log = host.node(fromManual('log.mjs'))
+      await host.serf('event', '-coalesce=false', round).succeeded()
+      await log.printed(`end of ${round}`)
+      host.write('hold', '')
+      await host.serf('event', '-coalesce=false', 'slow').succeeded()
+      await until('the script runs', () => existsSync(join(host.folder, 'running')), DEADLINE)
+      log.signal('SIGINT')
+      await log.ended()
+      for (const file of ['hold', 'running']) rmSync(join(host.folder, file))
+    }
+    expect([agent.status, agent.stderr]).toEqual([undefined, ''])
+  },
+)
+
+it.concurrent(
+  "the manual's pausable.mjs gives up its tags during maintenance, also beside a script",
+  async () => {
+    await using network = await Network.start(1)
+    const host = network.host(1)
+    await startAgent(network, host, { tags: {}, event_handlers: ['true'] })
+    const hasTags = (tags: object) =>
+      eventually(async () => expect((await serfMembers(host))[0]?.tags).toEqual(tags))
+    host.node(fromManual('pausable.mjs'))
+    await hasTags({ role: 'web', port: '8080' })
+    await host.serf('tags', '-set', 'maintenance=yes').succeeded()
+    await hasTags({ maintenance: 'yes' })
+    await host.serf('tags', '-delete', 'maintenance').succeeded()
+    await hasTags({ role: 'web', port: '8080' })
+  },
+)

@@ -117,7 +117,8 @@ export class KnownMembers {
     const alive = [...members.values()].filter(({ status }) => status === 'alive')
     this.unconfirmed = new Set(this.wasCurrent ? alive.map(({ name }) => name) : [])
     this.reconnectedAt = this.clock.now()
-    // An unused client does not notice a restart. But only that explains why several members are gone at once.
+    // An unused client does not notice a restart. If several members are gone at once, it assumes one, although they
+    // may also have been pruned.
     if (this.wasLost || this.wasCurrent || alive.length > 2) this.beforeRestart ??= members
   }
 }

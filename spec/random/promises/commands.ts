@@ -56,7 +56,7 @@ export const COMMAND_PROMISES: ManualPromise[] = [
     },
   },
   {
-    says: 'It counts from the subscription, and includes connecting.',
+    says: 'The time counts from the subscription, and includes connecting.',
     ...onEitherEnd((use, world) => {
       const { began, commands = Infinity, queries = 0 } = use
       const limit = commands * (timeoutOf(use, world) + 2) + queries * (QUERY_TIME + AFTER_DEADLINE)

@@ -92,7 +92,7 @@ export const ENDING_PROMISES: ManualPromise[] = [
     },
   },
   {
-    says: '`drain` waits for each query until it is answered, or for 5 s from its arrival.',
+    says: '`drain` waits for every query that has arrived until it is answered, even if your program has skipped it.',
     onComplete({ call }, world) {
       if (call !== 'drain' || world.wasCutShort) return
       for (const query of world.uses.flatMap(({ server }) => server?.arrived ?? []))

@@ -14,6 +14,8 @@ const MARKS = {
   'upcase.mjs': '// upcase.mjs',
   'backup.mjs': '// backup.mjs',
   'peers.mjs': '// peers.mjs',
+  'pausable.mjs': '// pausable.mjs',
+  'log.mjs': '// log.mjs',
   'graceful-shutdown.mjs': '// graceful-shutdown.mjs',
   'wait-for-members.mjs': '// wait-for-members.mjs',
   'retry-join.mjs': '// retry-join.mjs',
