@@ -15,15 +15,16 @@ export const ENTRIES = {
   testing: 'testing/index.d.ts',
 }
 
+/** @typedef {'check' | 'write' | undefined} Reports Whether a change of the public API fails, is written or ignored. */
+
 /** The declarations use these types, which are missing in a project that sets `types` or `lib` to something else. */
 const REFERENCES = ['types="node"', 'lib="es2022"', 'lib="esnext.disposable"']
 
 /**
  * @param {string} folder What tsc has written.
- * @param {boolean} mayChangeReports Whether a change of the public API is written into its report. If not, it is
- * an error.
+ * @param {Reports} reports
  */
-export function bundleDeclarations(folder, mayChangeReports) {
+export function bundleDeclarations(folder, reports) {
   const bundles = join(folder, 'bundles')
   const files = Object.values(ENTRIES).map((file) => resolve(folder, file))
   /** @type {CompilerState | undefined} */
@@ -32,7 +33,7 @@ export function bundleDeclarations(folder, mayChangeReports) {
     const config = extractorConfig(name, resolve(folder, file), resolve(bundles, file), files)
     // One program for all entries, because reading the declarations of Node and rxjs takes most of the time.
     compilerState ??= CompilerState.create(config, { additionalEntryPoints: files })
-    extract(name, config, compilerState, mayChangeReports)
+    extract(name, config, compilerState, reports)
   }
   for (const file of readdirSync(folder, { encoding: 'utf8', recursive: true }))
     if (file.endsWith('.d.ts') && !file.startsWith('bundles')) rmSync(join(folder, file))
@@ -90,12 +91,12 @@ function extractorConfig(name, entry, bundle, files) {
  * @param {string} name
  * @param {ExtractorConfig} config
  * @param {CompilerState} compilerState
- * @param {boolean} mayChangeReports
+ * @param {Reports} reports
  */
-function extract(name, config, compilerState, mayChangeReports) {
+function extract(name, config, compilerState, reports) {
   const { apiReportChanged, errorCount } = Extractor.invoke(config, {
     compilerState,
-    localBuild: mayChangeReports,
+    localBuild: reports === 'write',
     messageCallback(message) {
       if (message.messageId === 'ae-forgotten-export')
         console.error(`${name}: ${message.text}. The public API uses this type, so export it`)
@@ -103,9 +104,9 @@ function extract(name, config, compilerState, mayChangeReports) {
     },
   })
   if (errorCount > 0) throw new Error(`API Extractor failed for ${name}`)
-  if (apiReportChanged && !mayChangeReports)
+  if (apiReportChanged && reports === 'check')
     throw new Error(
-      `the public API differs from spec/package/api/${name}.api.md: run "npm run api", and commit the report`,
+      `the public API differs from spec/package/api/${name}.api.md: run "npm run build", and commit the report`,
     )
 }
 

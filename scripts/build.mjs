@@ -6,7 +6,9 @@
 // `serfx/jobs` contains the supervisor of a job as a string (build-supervisor.mjs).
 // docs/internals/architecture.md gives the reasons.
 //
-// --check-api    fail if the public API is not the one in spec/package/api, instead of writing it there
+// The reports of the public API, in spec/package/api, are left alone unless you pass one of these:
+// --write-api    write the public API there
+// --check-api    fail if the public API is not the one there, even with --write-api
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
@@ -23,6 +25,9 @@ process.chdir(resolve(import.meta.dirname, '..'))
 // dist/ is replaced at the end, so that a build that fails leaves the old one. The new one is not in node_modules,
 // because API Extractor takes declarations there for those of another package.
 const folder = `.dist-${process.pid}`
+const reports = /** @type {const} */ (['check', 'write']).find((word) =>
+  process.argv.includes(`--${word}-api`),
+)
 
 try {
   // API Extractor reads the comments in the declarations. In the code they would be half of the package.
@@ -36,7 +41,7 @@ try {
   await bundleHandler(join(folder, 'handler'))
   await bundleMsgpackr(join(folder, 'protocol/msgpackr.js'))
   await buildModules(join(folder, 'module'))
-  bundleDeclarations(folder, !process.argv.includes('--check-api'))
+  bundleDeclarations(folder, reports)
   rmSync('dist', { recursive: true, force: true })
   renameSync(folder, 'dist')
 } finally {
