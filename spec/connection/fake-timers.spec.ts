@@ -1,6 +1,7 @@
 import type * as Rxjs from 'rxjs'
+import { take } from 'rxjs'
 import type * as Serfx from 'serfx'
-import { connect, createClient } from 'serfx'
+import { connect, createClient, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { valueOf, valuesOf } from '../support/observe/values'
@@ -36,6 +37,21 @@ describe('the fake timers of a test runner', () => {
     const rxjs = jest.requireActual<typeof Rxjs>('rxjs')
     const stats = await rxjs.firstValueFrom(fresh.connect(where(), (connection) => connection.stats()))
     expect(stats).toHaveProperty('agent')
+  })
+
+  it('do not hold up a drain after a query has been answered', async () => {
+    jest.useFakeTimers()
+    await using testAgent = await TestAgent.start()
+    using client = createClient({ host: testAgent.host, port: testAgent.port, authKey: '' })
+    const answered = valueOf(
+      client.stream('query').pipe(
+        respond(() => 'pong'),
+        take(1),
+      ),
+    )
+    await testAgent.streaming('query')
+    await Promise.all([testAgent.query('ping'), answered])
+    await expect(valueOf(client.drain())).resolves.toBeUndefined()
   })
 
   it('leave a client its deadlines when they are gone', async () => {

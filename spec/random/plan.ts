@@ -54,6 +54,8 @@ const THEMES: Weights[] = [
   { ...ALL, ...NO_END, membership: 40, lookup: 60, member: 0, rest: 20, restart: 50, stop: 20 },
   { ...ALL, signal: 60, ask: 16, cut: 40, drop: 60 },
   { ...ALL, ...NO_END, event: 60, members: 40, tags: 20, cut: 40, drop: 40, freeze: 20 },
+  // Without other work, nothing hides a drain that waits too long.
+  { serve: 2, userQuery: 3, drain: 1 },
 ]
 
 /** The first value is the simplest, to which a failure is shrunk. */

@@ -10,8 +10,11 @@ import { PROMISES } from './promises'
 const root = join(__dirname, '../..')
 
 /** The sequences replace the timers of their process, so they cannot run inside jest. */
-async function random(...args: string[]): Promise<{ status: unknown; output: string }> {
-  const child = spawn(process.execPath, ['--import', 'tsx', 'spec/random/run.ts', ...args], {
+async function random(
+  args: string[],
+  nodeOptions: string[] = [],
+): Promise<{ status: unknown; output: string }> {
+  const child = spawn(process.execPath, [...nodeOptions, '--import', 'tsx', 'spec/random/run.ts', ...args], {
     cwd: root,
     env: withoutSerf(process.env),
     timeout: 200_000,
@@ -25,10 +28,38 @@ async function random(...args: string[]): Promise<{ status: unknown; output: str
 }
 
 it('the promises of the manual hold for random calls and faults', async () => {
-  const { status, output } = await random('--runs', '350', '--seed', '1')
+  const { status, output } = await random(['--runs', '350', '--seed', '1'])
+  if (output.includes('has not happened again')) console.warn(output)
   expect(output).toContain('All promises hold in 350 sequences')
   expect(status).toBe(0)
 }, 240_000)
+
+it.concurrent.each([
+  ['fails for an uncaught exception', 'throw new Error("planted")', 1, 'has failed'],
+  ['fails for an unhandled rejection', 'Promise.reject("planted")', 1, 'has failed'],
+  ['prints another failure', 'process.emitWarning("planted")', 0, 'has not happened again'],
+])('the run %s that does not come again, with its plan', async (_, fault, status, verdict) => {
+  const plan = JSON.stringify({
+    options: {},
+    agents: 1,
+    authKey: '',
+    scripts: 0,
+    jitter: 0,
+    steps: [],
+    end: 'close',
+  })
+  const atFirstStatus = `import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+    subscribe('serfx:connection', function once() {
+      unsubscribe('serfx:connection', once)
+      setImmediate(() => { ${fault} })
+    })`
+  const result = await random(
+    ['--plan', plan],
+    ['--import', `data:text/javascript,${encodeURIComponent(atFirstStatus)}`],
+  )
+  expect(result).toEqual({ status, output: expect.stringMatching(new RegExp(`${verdict}.*\\n.*planted`)) })
+  expect(result.output).toContain(`--plan '${plan}'`)
+})
 
 it('each promise is a sentence of the manual or of a doc comment', () => {
   const sources = readdirSync(join(root, 'lib'), { recursive: true, encoding: 'utf8' })

@@ -3,26 +3,41 @@
  * Usage: npm run random -- [--runs N] [--seed N] [--plan JSON]
  */
 import { randomInt } from 'node:crypto'
-import { parseArgs } from 'node:util'
+import { inspect, parseArgs } from 'node:util'
 import fc from 'fast-check'
 import { freePort } from '../support/agents/free-port'
+import { turn } from '../support/time/turn'
 import { type Plan, plans } from './plan'
 import { Sequence } from './sequence'
 import { startVirtualTime } from './virtual-time'
 
-let current: Sequence | undefined
-
-function onUnexpected(error: Error): void {
-  if (!current) throw error
-  current.broken ??= `An unhandled error or a warning: ${error.stack ?? error.message}`
+interface Failure {
+  text: string
+  /** Whether it is an uncaught exception or an unhandled rejection. */
+  isCrash: boolean
 }
 
-/** Returns the promise that the plan breaks, if any. */
-async function play(plan: Plan): Promise<string | undefined> {
-  const sequence = (current = await Sequence.start(plan, [await freePort(), await freePort()]))
+/** What the process has reported since the last sequence ended. */
+const unexpected: Failure[] = []
+
+function watchProcess(): void {
+  for (const event of ['uncaughtException', 'unhandledRejection', 'warning'])
+    process.on(event, (error: unknown) =>
+      unexpected.push({ text: `${event}: ${inspect(error)}`, isCrash: event !== 'warning' }),
+    )
+}
+
+/** Returns what has gone wrong in the plan, if anything. A crash takes precedence. */
+async function play(plan: Plan): Promise<Failure | undefined> {
+  const sequence = await Sequence.start(plan, [await freePort(), await freePort()])
   await sequence.play()
-  return sequence.broken
+  await turn() // Node only reports a rejection once all promises have run.
+  const failures = unexpected.splice(0)
+  if (sequence.broken !== undefined) failures.unshift({ text: sequence.broken, isCrash: false })
+  return failures.find(({ isCrash }) => isCrash) ?? failures[0]
 }
+
+const commandFor = (plan: Plan): string => `npm run random -- --plan '${JSON.stringify(plan)}'`
 
 /** The last line says that all promises hold, or how to repeat the failure. */
 async function main(): Promise<number> {
@@ -36,13 +51,14 @@ async function main(): Promise<number> {
 
   if (!values.plan) Error.stackTraceLimit = 0 // Stacks are slow, and only needed for a failure.
   startVirtualTime()
-  for (const event of ['uncaughtException', 'unhandledRejection', 'warning']) process.on(event, onUnexpected)
+  watchProcess()
   const property = fc.asyncProperty(arbitrary, async (plan) => {
-    const broken = await play(plan)
-    if (broken === undefined) return
-    // On a busy machine, the time can jump before a socket is read. So a failure only counts if it comes again.
-    if (await play(plan)) throw new Error(broken)
-    console.log(`This has not happened again:\n${broken}\n${JSON.stringify(plan)}`)
+    const failure = await play(plan)
+    if (failure === undefined) return
+    // On a busy machine, the time can jump before a socket is read. That can break a promise, but excuses no crash.
+    const confirmed = failure.isCrash ? failure : await play(plan)
+    if (confirmed) throw new Error(confirmed.text)
+    console.log(`This has not happened again:\n${failure.text}\n${commandFor(plan)}`)
   })
   const { counterexample, errorInstance, numRuns: played } = await fc.check(property, { seed, numRuns })
   if (!counterexample) {
@@ -50,7 +66,7 @@ async function main(): Promise<number> {
     return 0
   }
   console.log(`Sequence ${played} with the seed ${seed} has failed.\n${(errorInstance as Error).message}`)
-  console.log(`Repeat it with:\nnpm run random -- --plan '${JSON.stringify(counterexample[0])}'`)
+  console.log(`Repeat it with:\n${commandFor(counterexample[0])}`)
   return 1
 }
 

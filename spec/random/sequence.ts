@@ -10,7 +10,7 @@ import {
   take,
   tap,
 } from 'rxjs'
-import type { SerfError } from 'serfx'
+import type { SerfError, SerfEvent } from 'serfx'
 import { turn } from '../support/time/turn'
 import type { Plan, Step } from './plan'
 import { PROMISES } from './promises'
@@ -120,6 +120,7 @@ export class Sequence {
     return tap({
       next: (value) => {
         use.values.push(value)
+        if (use.call === 'listen') world.markDelivered(value as SerfEvent)
         if (['membership', 'lookup'].includes(use.call) && !world.hasHadFault) world.listedAt ??= now()
         this.check(({ onValue }) => onValue?.(use, world))
       },
@@ -136,6 +137,7 @@ export class Sequence {
         use.ended = 'unsubscribed'
         use.wasCancelled = use.status !== 'ready' && use.connections === world.connectedAt.length
       },
+      finalize: () => (use.endedAt = now()),
     })
   }
 

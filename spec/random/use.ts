@@ -20,6 +20,7 @@ export interface Use extends Facts {
   /** Of the whole pipeline. */
   readonly subscription: Subscription
   ended?: 'completed' | 'failed' | 'unsubscribed'
+  endedAt?: number
   error?: SerfError
   /** For `membership`: the time of the latest fault before which its map was up to date. */
   currentAt?: number

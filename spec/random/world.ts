@@ -1,5 +1,5 @@
 import { connect } from 'node:net'
-import type { Address, ClientStatus } from 'serfx'
+import type { Address, ClientStatus, SerfEvent } from 'serfx'
 import { Client } from '../../lib/client/client'
 import type { Plan } from './plan'
 import { SimulatedAgent } from './simulated-agent'
@@ -44,6 +44,9 @@ export class World {
   readonly roles: { role: string; keeper: Keeper }[] = []
   /** The answers that the client has given, by the payload of the query. */
   readonly answers = new Map<string, string>()
+  /** When each query has reached a subscriber, and when it was answered, by its payload. */
+  readonly deliveredAt = new Map<string, number>()
+  readonly answeredAt = new Map<string, number>()
 
   /** A new object after each recovery, and `undefined` from the next fault on. */
   calm: object | undefined = {}
@@ -131,6 +134,10 @@ export class World {
       if (this.calm && use.values.length > 0 && use.began < now()) use.currentAt = now()
     this.hasHadFault = true
     this.calm = undefined
+  }
+
+  markDelivered(event: SerfEvent): void {
+    if (event.type === 'query') this.deliveredAt.set(event.text, now())
   }
 
   /** Called before each call that ends the client, or when the client reports it. */

@@ -101,6 +101,19 @@ export const ENDING_PROMISES: ManualPromise[] = [
     },
   },
   {
+    says: 'It does not wait for a query that has been answered.',
+    onComplete({ call, began }, { answeredAt, deliveredAt, hasHadFault, uses }) {
+      if (call !== 'drain' || hasHadFault) return
+      const others = uses.filter((use) => !['drain', 'signal'].includes(use.call))
+      const lastReason = Math.max(
+        began,
+        ...others.map(({ endedAt }) => endedAt ?? now()),
+        ...Array.from(deliveredAt, ([text, at]) => answeredAt.get(text) ?? at + 5_000),
+      )
+      ok(now() <= lastReason, `it has waited ${now() - lastReason} ms for nothing`)
+    },
+  },
+  {
     says: 'Milliseconds after which the client closes in any case.',
     ...onEitherEnd(({ call, began, error, timeout = Infinity }) => {
       if (call === 'drain') ok(error ? now() - began === timeout : now() - began <= timeout)

@@ -191,6 +191,7 @@ function serve(world: World, variant: number): Call {
   const server: Server = { answers: parser !== refuse && answer !== decline, arrived: [], errors: [] }
   const source$ = world.client.stream(variant < 45 ? 'query:q0' : 'query:q1').pipe(
     tap(({ text }) => server.arrived.push({ text, at: now(), calm: world.calm })),
+    tap((query) => world.markDelivered(query)),
     // Some queries are outside of `parse` and `respond` for a while.
     variant % 7 < 3 ? delayWhen(() => sleep(2_000)) : identity,
     parser ? parse<QueryEvent, typeof parser>(parser, { onError: decline }) : identity,

@@ -1,14 +1,17 @@
 /** What happens in a healthy cluster. */
 import type { TestAgent } from 'serfx/testing'
+import { now } from '../virtual-time'
 import { action, choose, type Steps } from './step'
 
 export const CLUSTER: Steps = {
   userEvent: action(16, (world, _, id) => world.fire(id)),
-  userQuery: action(16, ({ agents, answers }, variant, id) => {
+  userQuery: action(16, ({ agents, answers, answeredAt }, variant, id) => {
     for (const { test } of agents)
-      void test
-        .query(variant < 45 ? 'q0' : 'q1', id, { timeout: 300_000 })
-        .then((answer) => answer && answers.set(id, answer.text))
+      void test.query(variant < 45 ? 'q0' : 'q1', id, { timeout: 300_000 }).then((answer) => {
+        if (!answer) return
+        answers.set(id, answer.text)
+        answeredAt.set(id, now())
+      })
   }),
   log: action(4, ({ agents }, _, id) => {
     for (const [index, { test }] of agents.entries()) test.log(`line ${id} of agent ${index}`)
