@@ -11,8 +11,8 @@ const config: Config = {
   ...(process.env['MISSING_PROGRAMS'] && {
     testEnvironment: '<rootDir>/spec/support/run/without-programs.ts',
   }),
-  globalSetup: '<rootDir>/spec/support/run/build-setup.ts',
-  globalTeardown: '<rootDir>/spec/support/run/build-teardown.ts',
+  globalSetup: '<rootDir>/spec/support/run/global-setup.ts',
+  globalTeardown: '<rootDir>/spec/support/run/global-teardown.ts',
   setupFilesAfterEnv: ['<rootDir>/spec/support/run/list-lengths.ts'],
   testMatch: ['<rootDir>/spec/**/*.spec.ts'],
   testSequencer: '<rootDir>/spec/support/run/slow-first.cjs',
@@ -23,6 +23,8 @@ const config: Config = {
     '^serfx/(handler|jobs|testing)$': '<rootDir>/lib/$1/index.ts',
   },
   modulePathIgnorePatterns: ['<rootDir>/dist/'],
+  // Specs write there, which must not start them again.
+  watchPathIgnorePatterns: ['<rootDir>/\\.(dist-|snippets)', '<rootDir>/examples/dashboard/dist/'],
   // For `npm run coverage`.
   collectCoverageFrom: ['lib/**/*.ts'],
   coverageReporters: ['text-summary', 'html', 'json'],

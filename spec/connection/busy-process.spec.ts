@@ -1,3 +1,4 @@
+import '../support/run/built'
 import { execSync, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createClient } from 'serfx'

@@ -1,3 +1,4 @@
+import '../support/run/built'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 

@@ -1,3 +1,4 @@
+import '../support/run/built'
 import { join } from 'node:path'
 import { createClient, ofQuery, respond } from 'serfx'
 import { showProgress } from '../../examples/rolling-deploy/show-progress'

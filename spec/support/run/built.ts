@@ -1,7 +1,11 @@
-import { execFileSync } from 'node:child_process'
-import { readdirSync, statSync } from 'node:fs'
+/**
+ * Import this if a spec uses dist/, also through another process. It builds the package if a source is newer. That
+ * happens at the import, so that it does not count towards the timeout of a test.
+ */
+import { spawnSync } from 'node:child_process'
+import { readdirSync, statSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
-import { installPackage } from './packed'
+import { isInJest, oncePerRun } from './run-folder'
 
 const root = join(__dirname, '../../..')
 /** Everything that dist/ is made of. */
@@ -14,15 +18,21 @@ const SOURCES = [
   'tsconfig.build.json',
 ]
 
-/**
- * Runs before all specs. Some of them use the package as users get it, so this builds it if a source is newer, and
- * installs it once.
- */
-export default function setup(): void {
-  const builtAt = statSync(join(root, 'dist/index.js'), { throwIfNoEntry: false })?.mtimeMs ?? 0
-  if (SOURCES.some((source) => changedAt(join(root, source)) > builtAt))
-    execFileSync(process.execPath, ['scripts/build.mjs'], { cwd: root, stdio: 'inherit' })
-  installPackage(root)
+// The benchmarks use some of these files too, and their scripts build first.
+if (isInJest()) oncePerRun('build', buildIfOutdated)
+
+function buildIfOutdated(): void {
+  const entry = join(root, 'dist/index.js')
+  const builtAt = statSync(entry, { throwIfNoEntry: false })?.mtimeMs ?? 0
+  if (SOURCES.every((source) => changedAt(join(root, source)) <= builtAt)) return
+  const began = new Date()
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['scripts/build.mjs'], {
+    cwd: root,
+    encoding: 'utf8',
+  })
+  if (status !== 0) throw new Error(stdout + stderr)
+  // A file that was saved during the build must count as newer.
+  utimesSync(entry, began, began)
 }
 
 /** When the file, or anything in the folder, was last changed. */

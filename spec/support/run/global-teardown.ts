@@ -1,3 +1,3 @@
-import { removePackage } from './packed'
+import { removeRunFolder } from './run-folder'
 
-export default removePackage
+export default removeRunFolder

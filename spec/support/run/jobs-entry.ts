@@ -1,3 +1,4 @@
+import './built'
 import { buildSync } from 'esbuild'
 import { execFileSync } from 'node:child_process'
 import { join, resolve } from 'node:path'

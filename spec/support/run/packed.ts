@@ -1,16 +1,16 @@
+/** Importing this builds the package if necessary, and installs it once for all specs of a run. */
+import './built'
 import { execFileSync } from 'node:child_process'
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { oncePerRun, runFolder } from './run-folder'
 
-const VARIABLE = 'SERFX_SPEC_PACKAGE'
+const root = join(__dirname, '../../..')
 
 /** A folder with serfx in its node_modules, exactly as `npm pack` packs it, and with its dependencies. */
-export function packedFolder(): string {
-  const folder = process.env[VARIABLE]
-  if (folder === undefined) throw new Error('the package is installed by the globalSetup of jest.config.ts')
-  return folder
-}
+export const packedFolder = (): string => join(runFolder(), 'packed')
+
+oncePerRun('installation', installPackage)
 
 /** A new folder with executable copies of a folder of spec/fixtures. Scripts in it find the packed package. */
 export function scriptFolder(fixtures: string): string {
@@ -20,10 +20,8 @@ export function scriptFolder(fixtures: string): string {
   return folder
 }
 
-/** For jest's globalSetup. The variable reaches the specs, since jest passes the environment on to its workers. */
-export function installPackage(root: string): void {
-  const folder = mkdtempSync(join(tmpdir(), 'serfx-package-'))
-  process.env[VARIABLE] = folder
+function installPackage(): void {
+  const folder = packedFolder()
   const listing = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
     cwd: root,
     stdio: ['ignore', 'pipe', 'ignore'],
@@ -38,9 +36,4 @@ export function installPackage(root: string): void {
   mkdirSync(join(folder, 'node_modules/@types'))
   for (const name of ['rxjs', '@types/node'])
     symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
-}
-
-/** For jest's globalTeardown. */
-export function removePackage(): void {
-  rmSync(packedFolder(), { recursive: true, force: true })
 }

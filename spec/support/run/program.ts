@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Agent } from '../agents/agents'
 import { until } from '../time/until'
-import { packedFolder } from './packed'
 import { withoutSerf } from './processes'
+import { runFolder } from './run-folder'
 
 const root = join(__dirname, '../../..')
 
@@ -94,7 +94,7 @@ export class Program {
 
 /** Compiles an example into one file. tsx would take most of the time that a short program runs. */
 function bundled(file: string): string {
-  const outfile = join(packedFolder(), `${process.pid}-${file}.cjs`)
+  const outfile = join(runFolder(), `${process.pid}-${file}.cjs`)
   if (!existsSync(outfile))
     buildSync({
       absWorkingDir: root,
