@@ -1,4 +1,16 @@
-import { bufferTime, concatMap, delayWhen, map, NEVER, repeat, share, Subject, take, takeUntil } from 'rxjs'
+import {
+  bufferTime,
+  concatMap,
+  delayWhen,
+  map,
+  NEVER,
+  type Observable,
+  repeat,
+  share,
+  Subject,
+  take,
+  takeUntil,
+} from 'rxjs'
 import { type Client, createClient, ofQuery, respond } from 'serfx'
 import { agentKinds, type Agent, stopAll } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
@@ -182,7 +194,7 @@ describe.each(agentKinds)('drain, $kind', ({ start }) => {
   it('keeps its limit behind a wrapper that adds undefined', async () => {
     observe(client.query('nobody', '', { timeout: 60_000 }))
     await valueOf(client.members())
-    const drain = client.drain as (...given: unknown[]) => ReturnType<typeof client.drain>
+    const drain: (options: { timeout: number }, more: undefined) => Observable<void> = client.drain
     expect(await failureOf(drain({ timeout: 100 }, undefined))).toMatchObject({ code: 'TIMEOUT' })
   })
 
