@@ -14,6 +14,18 @@ const config: Config = {
   globalSetup: '<rootDir>/spec/support/run/global-setup.ts',
   globalTeardown: '<rootDir>/spec/support/run/global-teardown.ts',
   setupFilesAfterEnv: ['<rootDir>/spec/support/run/list-lengths.ts'],
+  // Looking up a global is slow inside jest's sandbox, which shows in the specs that decode or compile a lot.
+  sandboxInjectedGlobals: [
+    'Array',
+    'BigInt',
+    'Map',
+    'Math',
+    'Number',
+    'Object',
+    'Set',
+    'String',
+    'Uint8Array',
+  ],
   testMatch: ['<rootDir>/spec/**/*.spec.ts'],
   testSequencer: '<rootDir>/spec/support/run/slow-first.cjs',
   // `npm test` checks the types before it runs jest, so each file is only translated (`isolatedModules`).
