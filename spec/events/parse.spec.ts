@@ -192,7 +192,10 @@ describe('parse', () => {
     ['an appended object', 'x', 'ends early: {"pin":4711,"ke', 'ends early: …'],
     ['an indented object', 'x', 'refused {\n  "pin": 4711\n}', 'refused …'],
     ['an appended array', 'x', 'ends early [true,4711,"ke', 'ends early …'],
-    ['an appended array of one number', 'x', 'ends early [4711]', 'ends early …'],
+    ['a short value in brackets', '{"pin":4711}', 'refused [pin=4711]', 'refused […]'],
+    ['a word of a text in brackets', 'deploy s3cret', 'bad token [s3cret]', 'bad token […]'],
+    ['an object as Node prints it', 'x', `bad ${inspect({ ok: true, pin: 4711 })}`, 'bad …'],
+    ['an array as Node prints it', 'x', `bad ${inspect([4711])}`, 'bad …'],
   ])('hides what a message quotes from the payload: %s', async (_, payload, thrown, reason) => {
     expect(await reasonFor(thrown, payload)).toBe(reason)
   })
@@ -204,6 +207,9 @@ describe('parse', () => {
     '[0] must be a string',
     'replicas must be in [1, 10]',
     'expected { version }',
+    'expected { version: string }',
+    'bad element at [0]',
+    'usage: deploy VERSION [-e]',
   ])('keeps the brackets of a message: %s', async (thrown) => {
     expect(await reasonFor(thrown, '{"hosts":[7]}')).toBe(thrown)
   })
