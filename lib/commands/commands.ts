@@ -385,12 +385,13 @@ export interface AskCommand {
     payload: Payload | undefined,
     options: AskOptions & { parse: P },
   ): Observable<DataOf<P>>
-  <_Unused extends Parser<QueryResponse>>(
+  // `ReturnType` and `Parameters` use the last overload. It has no parser unless one is given, as in `ask<typeof Disk>`.
+  <P extends Parser<QueryResponse>>(
     node: string,
     name: string,
     payload?: Payload,
-    options?: AskOptions,
-  ): Observable<QueryResponse>
+    options?: Parser<QueryResponse> extends P ? AskOptions : AskOptions & { parse: P },
+  ): Observable<Parser<QueryResponse> extends P ? QueryResponse : DataOf<P>>
 }
 /* eslint-enable @typescript-eslint/no-unused-vars, @typescript-eslint/no-unnecessary-type-parameters */
 
