@@ -85,14 +85,15 @@ it.concurrent(
   async () => {
     await using network = await Network.start(1)
     const host = network.host(1)
-    await startAgent(network, host, { tags: {}, event_handlers: ['true'] })
+    // An earlier run has left its tag behind.
+    await startAgent(network, host, { tags: { role: 'web', maintenance: 'yes' }, event_handlers: ['true'] })
     const hasTags = (tags: object) =>
       eventually(async () => expect((await serfMembers(host))[0]?.tags).toEqual(tags))
     host.node(fromManual('pausable.mjs'))
-    await hasTags({ role: 'web', port: '8080' })
-    await host.serf('tags', '-set', 'maintenance=yes').succeeded()
     await hasTags({ maintenance: 'yes' })
     await host.serf('tags', '-delete', 'maintenance').succeeded()
     await hasTags({ role: 'web', port: '8080' })
+    await host.serf('tags', '-set', 'maintenance=yes').succeeded()
+    await hasTags({ maintenance: 'yes' })
   },
 )

@@ -101,7 +101,7 @@ export const ENDING_PROMISES: ManualPromise[] = [
     },
   },
   {
-    says: 'It does not wait for a query that has been answered.',
+    says: 'Once all queries are answered and all commands have finished, the client closes at once.',
     onComplete({ call, began }, { answeredAt, deliveredAt, hasHadFault, uses }) {
       if (call !== 'drain' || hasHadFault) return
       const others = uses.filter((use) => !['drain', 'signal'].includes(use.call))
