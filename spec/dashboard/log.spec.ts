@@ -1,5 +1,7 @@
 import { once } from 'node:events'
+import { mkdtempSync, rmdirSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import { join } from 'node:path'
 import fc from 'fast-check'
 import { TestAgent } from 'serfx/testing'
 import type { Dashboard } from '../../examples/dashboard/server/dashboard'
@@ -7,6 +9,7 @@ import { newLines } from '../../examples/dashboard/server/log-overlap'
 import { startCluster } from '../support/agents/cluster'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
+import { runFolder } from '../support/run/run-folder'
 import { until } from '../support/time/until'
 import { API, dashboardOf, WEB_1 } from './dashboard'
 
@@ -165,6 +168,24 @@ it.concurrent('after a failover, it does not count the events in the log of the 
   expect(rows(dashboard)).toEqual(['user deploy', 'gap replaced', 'user next'])
 })
 
+it.concurrent('after a failover, the events that were waiting for a script are new', async () => {
+  const folder = mkdtempSync(join(runFolder(), 'hold-'))
+  const script = `user=while test -d ${folder}; do sleep 0.05; done`
+  const config = { event_handlers: [script] }
+  const [first, second] = await startCluster({ name: API, config }, { name: WEB_1, config })
+  if (!first || !second) throw new Error('no agents')
+  await using other = second
+  await using dashboard = await connected([first, other])
+  await fire(other, 'running')
+  await shows(dashboard, 'user running')
+  await fire(other, 'waiting')
+  await first.stop()
+  await shows(dashboard, 'gap replaced')
+  rmdirSync(folder)
+  await until('the next event', () => rows(dashboard).length === 3)
+  expect(rows(dashboard)).toEqual(['user running', 'gap replaced', 'user waiting'])
+})
+
 it.concurrent('sends each monitor together with its stop', async () => {
   await using agent = await TestAgent.start()
   const chunks: Buffer[] = []
@@ -234,24 +255,30 @@ it.concurrent('shows one gap for a burst of dropped events', async () => {
   expect(rows(dashboard)).toEqual(['gap dropped'])
 })
 
-it('finds exactly the new lines, or says that some may be missing', () => {
-  const KEPT = 8
+it.each([
+  ['a long overlap beside a short one that fits by chance', 'xyabbca', 'abbcabz', 'bz', true],
+  ['a run of equal lines after another line', 'xyaaa', 'yaaaaa', 'aa', true],
+  ['a run of equal lines at both ends', 'xyaaa', 'aaaaa', 'aa', false],
+  ['a single line that fits by chance', 'xyaba', 'acacz', 'cacz', false],
+  ['no overlap', 'xy', 'ab', 'ab', false],
+])('finds the new lines with %s', (_, previous, current, added, complete) => {
+  expect(newLines(previous.split(''), current.split(''))).toEqual({ lines: added.split(''), complete })
+})
+
+it('finds exactly the new lines if two visits share lines of different seconds', () => {
+  const KEPT = 12
   // Each second has its own lines, of which many are equal.
   const logs = fc
-    .array(fc.array(fc.constantFrom('a', 'a', 'b'), { maxLength: 6 }), { size: 'medium' })
+    .array(fc.array(fc.constantFrom('a', 'a', 'b'), { minLength: 1, maxLength: 6 }), { minLength: 6 })
     .map((seconds) => seconds.flatMap((lines, second) => lines.map((line) => `${second} ${line}`)))
   fc.assert(
-    fc.property(logs, fc.nat(), fc.nat(KEPT - 1), (later, position, added) => {
+    // No second has more than 6 lines, and at least 7 are shared.
+    fc.property(logs, fc.nat(), fc.nat(KEPT - 7), (later, position, added) => {
       const log = ['start', ...later]
       const seen = 1 + (position % log.length)
       const previous = log.slice(0, seen).slice(-KEPT)
       const current = log.slice(0, seen + added).slice(-KEPT)
-      const { lines, complete } = newLines(previous, current)
-      const written = log.slice(seen, seen + added)
-      if (complete) expect(lines).toEqual(written)
-      // Only equal lines at both ends of the overlap make it uncertain.
-      else expect([previous, current].some((kept) => new Set(kept).size < kept.length)).toBe(true)
-      expect(lines.length).toBeLessThanOrEqual(written.length)
+      expect(newLines(previous, current)).toEqual({ lines: log.slice(seen, seen + added), complete: true })
     }),
   )
 })

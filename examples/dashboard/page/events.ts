@@ -70,7 +70,8 @@ function description({ type, names, payload, completeUntil }: ShownEvent): Templ
   const [name = ''] = names
   if (type === 'gap') {
     const since = completeUntil === undefined ? '' : ` since ${timeOf(completeUntil)}`
-    return html`events may be missing${since} <small class="extra">${GAPS[name]}</small>`
+    const what = name === 'skipped' ? 'log lines or events' : 'events'
+    return html`${what} may be missing${since} <small class="extra">${GAPS[name]}</small>`
   }
   if (type === 'user' || type === 'query')
     return html`<bdi class="name">${visible(name)}</bdi>
@@ -81,9 +82,9 @@ function description({ type, names, payload, completeUntil }: ShownEvent): Templ
 
 /** Why events may be missing, by the reason of the gap. */
 const GAPS: Readonly<Record<string, string>> = {
-  reconnected: 'The agent was down.',
+  reconnected: 'The agent was down, or could not be reached.',
   replaced: 'Another agent took over.',
   restarted: 'The dashboard was restarted.',
   dropped: 'The agent dropped events, because one of its clients was too slow.',
-  skipped: 'The agent logged faster than the dashboard could read, so lines of the log may be missing too.',
+  skipped: 'The agent logged faster than the dashboard could read.',
 }

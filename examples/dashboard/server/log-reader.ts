@@ -36,20 +36,24 @@ export class LogReader {
   read(visit: Visit): void {
     const { address, isFirst, agentLtime } = visit
     const { lines, complete } = newLines(this.#kept.get(address) ?? [], visit.lines)
+    const isSameAgent = address === this.#address
     this.#kept.set(address, visit.lines)
+    this.#address = address
     this.#highestLtime = Math.max(this.#highestLtime, agentLtime)
     this.cluster.addLogLines(lines)
 
-    // A new connection needs no gap from here, because it has its own.
-    if (isFirst) this.cluster.setDetails({ started: startedIn(visit.lines) })
-    else if (lines.some(reportsDrop)) this.#addGap('dropped')
-    else if (!complete) this.#addGap('skipped')
-
-    // After a restart or a failover, the dashboard cannot tell which events of the log it has already counted.
-    const isSameLog = !isFirst || (complete && address === this.#address)
-    if (isSameLog) this.#addEvents(lines, visit)
-    else if (this.#address !== undefined) this.#redeliveries = new LoggedRedeliveries(this.#highestLtime)
-    this.#address = address
+    if (!isFirst) {
+      if (lines.some(reportsDrop)) this.#addGap('dropped')
+      else if (!complete) this.#addGap('skipped')
+      this.#addEvents(lines, visit)
+      return
+    }
+    // A new connection has its own gap. Its events only count if the log continues where the dashboard left off.
+    const started = startedIn(visit.lines)
+    this.cluster.setDetails({ started })
+    const hasRestarted = agentLtime < this.#highestLtime || (isSameAgent && started?.earlier === false)
+    if (isSameAgent && complete) this.#addEvents(lines, visit)
+    else this.#redeliveries = hasRestarted ? new LoggedRedeliveries(this.#highestLtime) : undefined
   }
 
   #addEvents(lines: readonly string[], { streamed, agentLtime }: Visit): void {
