@@ -385,7 +385,7 @@ export interface AskCommand {
     payload: Payload | undefined,
     options: AskOptions & { parse: P },
   ): Observable<DataOf<P>>
-  // `ReturnType` and `Parameters` use the last overload. It has no parser unless one is given, as in `ask<typeof Disk>`.
+  // `ReturnType` and `Parameters` use the last overload. It only has a parser if one is given: `ask<typeof Disk>`.
   <P extends Parser<QueryResponse>>(
     node: string,
     name: string,
