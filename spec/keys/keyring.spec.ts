@@ -59,20 +59,23 @@ describe.each(agentKinds)('the keyring, on $kind', ({ kind, start, startCluster 
     expect(await listed()).toEqual({ [FIRST]: 2 })
   })
 
-  it.each<[string, (keyring: Connection) => Observable<KeyReport>, string]>([
-    ['use-key', (keyring) => keyring.useKey(UNKNOWN), 'Requested key is not in the keyring'],
-    ['remove-key', (keyring) => keyring.removeKey(FIRST), 'Removing the primary key is not allowed'],
-    ['install-key', (keyring) => keyring.installKey('c2hvcnQ='), 'key size must be 16, 24 or 32 bytes'],
-  ])('%s errors with the reason of each node on body', async (command, send, reason) => {
+  // In Serf 0.11.0, these errors begin in lower case. Source: memberlist 0.7.0, keyring.go.
+  it.each<[string, (keyring: Connection) => Observable<KeyReport>, RegExp]>([
+    ['use-key', (keyring) => keyring.useKey(UNKNOWN), /^[Rr]equested key is not in the keyring$/],
+    ['remove-key', (keyring) => keyring.removeKey(FIRST), /^[Rr]emoving the primary key is not allowed$/],
+    ['install-key', (keyring) => keyring.installKey('c2hvcnQ='), /^key size must be 16, 24 or 32 bytes$/],
+  ])('%s errors with the reason of each node on body', async (command, send, words) => {
     // What is sent right behind finds its own reply: the body of the failed one must not shift it.
     const [refusal, stats] = await Promise.all([
       refusalOf(cluster[0], send(connection).pipe(fromBoth)),
       valueOf(connection.stats()),
     ])
     expect(refusal).toMatchObject({ code: 'AGENT_ERROR', command })
+    const reason = (refusal.body as KeyReport).messages['one'] ?? ''
+    expect(reason).toMatch(words)
     expect(refusal.message).toContain(`2/2 nodes reported failure (${reason})`)
     expect(refusal.message.split(reason)).toHaveLength(2)
-    const messages = { one: expect.stringContaining(reason), two: expect.stringContaining(reason) }
+    const messages = { one: reason, two: reason }
     expect(refusal.body).toEqual({ keys: {}, messages, numErr: 2, numNodes: 2, numResp: 2 })
     expect(stats.agent.name).toBe('one')
     expect(await listed()).toEqual({ [FIRST]: 2 })
