@@ -17,6 +17,7 @@ import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
 import { fromManual, replaced, runFromManual, withPathsOf } from '../support/hosts/manual'
+import type { Network } from '../support/hosts/network'
 
 jest.setTimeout(SPEC_TIMEOUT)
 
@@ -98,6 +99,33 @@ it.concurrent(
     expect(network.hosts.map(keysOf)).toEqual([[third], [third], [third]])
   },
 )
+
+/** Starts three agents that have this many keys. With the long names of these hosts, an agent can list 18. */
+function startWithKeys(count: number): Promise<Network> {
+  const keyring = JSON.stringify([FIRST_KEY, ...Array.from({ length: count - 1 }, newKey)])
+  return startCluster(3, { config: (host) => (host.write(KEYRING, keyring), {}) })
+}
+
+it.concurrent('the key rotation leaves only the new key if the old ones just fit into a list', async () => {
+  await using network = await startWithKeys(18)
+  const key = newKey()
+  await rotate(network.host(1), key).succeeded()
+  expect(network.hosts.map(keysOf)).toEqual([[key], [key], [key]])
+})
+
+it.concurrent('the key rotation refuses a cut list, and works once the old keys are removed', async () => {
+  // Up to Serf 0.9.7, a list of 19 to 32 keys would crash these agents.
+  await using network = await startWithKeys(40)
+  const [here, key, before] = [network.host(1), newKey(), network.hosts.map(keysOf)]
+  expect(await outcomeOf(rotate(here, key))).toEqual(failure('too many keys'))
+  expect(network.hosts.map(keysOf)).toEqual(before)
+
+  const script = withPathsOf(here, fromManual('remove-old-keys.sh')).replaceAll('serf keys', '"$0" keys')
+  await here.run(['sh', '-c', script, process.env['SERF_BIN'] ?? 'serf']).succeeded()
+  expect(network.hosts.map(keysOf)).toEqual([[FIRST_KEY], [FIRST_KEY], [FIRST_KEY]])
+  await rotate(here, key).succeeded()
+  expect(network.hosts.map(keysOf)).toEqual([[key], [key], [key]])
+})
 
 it.concurrent('the key rotation does not lock out an agent that is stopped', async () => {
   await using network = await startCluster(3)

@@ -9,7 +9,10 @@ import { integer, mapOf, string } from '../values'
 export interface KeyReport {
   /** How many nodes hold each key (base64). Empty for all commands but `listKeys`. */
   keys: Record<string, number>
-  /** The error messages by node. */
+  /**
+   * The error messages by node. If `listKeys` succeeds and a node has a message here, that node had too many keys for
+   * one answer, and `keys` is incomplete. Source: serf 0.11.0, serf/internal_query.go, `keyListResponseWithCorrectSize`.
+   */
   messages: Record<string, string>
   /** How many nodes reported a failure. */
   numErr: number

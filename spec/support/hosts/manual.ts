@@ -29,6 +29,7 @@ const MARKS = {
   'rolling-restart.mjs': '// rolling-restart.mjs',
   'announce.mjs': '// announce.mjs',
   'rotate-key.mjs': '// rotate-key.mjs',
+  'remove-old-keys.sh': 'serf keys -remove=',
   'through-tls.mjs': '// through-tls.mjs',
   'restart-handler.json': '"query:restart=',
   'serf.json': '"keyring_file":',
