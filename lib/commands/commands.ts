@@ -105,9 +105,9 @@ export abstract class Commands {
    * Marks a failed member as left, and emits `undefined` when the agent is done. Nothing is sent until you subscribe.
    * An unknown name is not an error.
    *
-   * Check first that the member is not alive. If you prune an alive member, the others can lose it for more than a
-   * minute, and their `members` is blocked for 6 s. Without `prune`, the agent may go on listing it as `leaving` in a
-   * cluster of two.
+   * Check first that the member is not alive. If you prune an alive member, the others drop it 6 s later, even if they
+   * list it as alive until then, and can miss it for more than a minute. Before Serf 0.11.0, their `members` is also
+   * blocked for these 6 s. Without `prune`, the agent may go on listing it as `leaving` in a cluster of two.
    * @param options.prune Whether the cluster also forgets the member. Default: false.
    * @throws TypeError for an empty name.
    * @example
@@ -201,6 +201,9 @@ export abstract class Commands {
   /**
    * Emits a report with the keys of all keyrings, and how many members have each one. Nothing is sent until you
    * subscribe. It fails for the same reasons as {@link Commands.installKey}.
+   *
+   * An agent can list only 17 to 19 keys. With [more](../../docs/keys.md#too-many-keys), it cuts the list and says so
+   * in `messages`. Up to Serf 0.9.7, it can crash instead.
    */
   readonly listKeys = (): Observable<KeyReport> => this.run(listKeysCall())
 
