@@ -374,7 +374,10 @@ export interface QueryCommand {
 
 // TypeScript only infers the parameters of a fake or a wrapper if all overloads have the same type parameters.
 /* eslint-disable @typescript-eslint/no-unused-vars, @typescript-eslint/no-unnecessary-type-parameters */
-/** The type of `ask`. Its value is the response, or its data if you pass the `parse` option. */
+/**
+ * The type of `ask`. Its value is the response, or its data if you pass the `parse` option. If `parse` is optional in
+ * the type of your options, the value is typed as a response, so a wrapper has to declare its own result.
+ */
 export interface AskCommand {
   <_Unused extends Parser<QueryResponse>>(
     node: string,
@@ -388,7 +391,21 @@ export interface AskCommand {
     payload: Payload | undefined,
     options: AskOptions & { parse: P },
   ): Observable<DataOf<P>>
-  // `ReturnType` and `Parameters` use the last overload. It only has a parser if one is given: `ask<typeof Disk>`.
+  // For options that have a parser, but may be `undefined` as a whole.
+  <P extends Parser<QueryResponse>>(
+    node: string,
+    name: string,
+    payload?: Payload,
+    options?: Parser<QueryResponse> extends P ? AskOptions : AskOptions & { parse: P },
+  ): Observable<Parser<QueryResponse> extends P ? QueryResponse : DataOf<P>>
+  // For an optional parser. `parse?: P` above would accept it too, but released programs expect a response here.
+  <_Unused extends Parser<QueryResponse>>(
+    node: string,
+    name: string,
+    payload?: Payload,
+    options?: AskOptions,
+  ): Observable<QueryResponse>
+  // The third again, because `ReturnType` and `Parameters` use the last overload, also for `ask<typeof Disk>`.
   <P extends Parser<QueryResponse>>(
     node: string,
     name: string,

@@ -15,7 +15,7 @@ class Compiler {
     this.#ts = jest.requireActual<typeof ts>(name)
   }
 
-  complaints(folder: string, files: readonly string[], settings: Record<string, string>): string {
+  complaints(folder: string, files: readonly string[], settings: Record<string, unknown>): string {
     const { options, errors } = this.#ts.convertCompilerOptionsFromJson(
       { strict: true, exactOptionalPropertyTypes: true, noEmit: true, ...settings },
       folder,
@@ -59,7 +59,8 @@ describe('the declarations of the package compile', () => {
     folder = mkdtempSync(join(packedFolder(), 'types-'))
     for (const extension of ['ts', 'mts', 'cts'])
       copyFileSync(join(root, 'spec/fixtures/types/program.ts'), join(folder, `program.${extension}`))
-    copyFileSync(join(root, 'spec/fixtures/types/schemas.ts'), join(folder, 'schemas.mts'))
+    for (const name of ['schemas', 'wrappers'])
+      copyFileSync(join(root, `spec/fixtures/types/${name}.ts`), join(folder, `${name}.mts`))
     mkdirSync(join(folder, 'node_modules'))
     for (const name of ['zod', 'valibot'])
       symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
@@ -70,7 +71,14 @@ describe('the declarations of the package compile', () => {
     ['the newest', new Compiler('typescript')],
   ])('with %s, as ES modules and as CommonJS', (_age, compiler) => {
     const settings = { module: 'nodenext', target: 'es2022' }
-    expect(compiler.complaints(folder, ['program.mts', 'program.cts', 'schemas.mts'], settings)).toBe('')
+    const files = ['program.mts', 'program.cts', 'schemas.mts', 'wrappers.mts']
+    expect(compiler.complaints(folder, files, settings)).toBe('')
+  })
+
+  // `tsc --init` turns it on, but most older projects have it off.
+  it('for wrappers without exactOptionalPropertyTypes', () => {
+    const settings = { module: 'nodenext', target: 'es2022', exactOptionalPropertyTypes: false }
+    expect(oldest.complaints(folder, ['wrappers.mts'], settings)).toBe('')
   })
 
   it.each([
