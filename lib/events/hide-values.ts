@@ -8,6 +8,8 @@ const TYPE_NAME = /^(?:undefined|null|string|number|boolean|array|object)$/
 const NO_SECRET = /^(?:.{0,3}|null|true|false)$/s
 /** A shorter part of a value is often a word of the schema, as `prod` is in `production`. */
 const MIN_SECRET_PART = 8
+/** A longer message lists data, and searching it for every value would take quadratic time. */
+const MAX_SEARCHED = 2_000
 /** Any two neighbouring quotes may be a pair, because one may be an apostrophe. */
 const QUOTED = [/(?<=")[^"]+(?=")/g, /(?<=')[^']+(?=')/g, /(?<=`)[^`]+(?=`)/g]
 
@@ -18,6 +20,7 @@ export function withoutValues(message: string, payload: string): string {
     VALUE_AT_END,
     (end, value: string) => (TYPE_NAME.test(value) ? end : ''),
   )
+  if (text.length > MAX_SEARCHED) return text.slice(0, MAX_SEARCHED).replace(/["'`[{].*/s, '…')
   const values = valuesIn(payload)
   // In another format, any part of the payload may be a value.
   if (!values)
@@ -56,8 +59,8 @@ function valuesIn(payload: string): string[] | undefined {
  * Decoders such as msgpackr append what they have read so far, and checks may print the data. These match the start of
  * an object or an array, in JSON or as Node prints it, but not `{ version }`, `hosts[0]`, `[deploy]` or `[1, 10]`.
  */
-const OBJECT = /\{(?:\n|\s*["']| \w+: (?:[-\d"'`[{]|true|false|null)).*/s
-const ARRAY = /(?<![\w\]])\[(?:\n|\s*["'{[]| -?\d|(?:-?[\d.]+|true|false|null),\S).*/s
+const OBJECT = /\{(?:\n|\s*["']| \w+: (?:[-\d"'`[{]|true|false|null|undefined|<Buffer )).*/s
+const ARRAY = /(?<![\w\]])\[(?:\n|\s*["'{[]| (?:-?\d|undefined|<Buffer )|(?:-?[\d.]+|true|false|null),\S).*/s
 
 /** For a message that a parser has thrown, which may also print the payload's data or put it in brackets. */
 export function withoutData(message: string, payload: string): string {
@@ -67,6 +70,7 @@ export function withoutData(message: string, payload: string): string {
 
 /** Hides the text between brackets if it has a value of the payload, or is a long part of one. */
 function withoutValuesInBrackets(message: string, payload: string): string {
+  if (!/[[{]/.test(message)) return message
   const values = (valuesIn(payload) ?? payload.split(/\s+/)).filter((value) => !NO_SECRET.test(value))
   return message.replace(/(?<=[[{])[^[\]{}]+/g, (part) =>
     isLongPartOf(values, part) || values.some((value) => part.includes(value)) ? '…' : part,

@@ -196,6 +196,10 @@ describe('parse', () => {
     ['a word of a text in brackets', 'deploy s3cret', 'bad token [s3cret]', 'bad token […]'],
     ['an object as Node prints it', 'x', `bad ${inspect({ ok: true, pin: 4711 })}`, 'bad …'],
     ['an array as Node prints it', 'x', `bad ${inspect([4711])}`, 'bad …'],
+    ['an object that begins with undefined', 'x', `bad ${inspect({ user: undefined, pin: 4711 })}`, 'bad …'],
+    ['an object that begins with a Buffer', 'x', `bad ${inspect({ id: Buffer.of(1), pin: 4711 })}`, 'bad …'],
+    ['an array that begins with undefined', 'x', `bad ${inspect([undefined, 4711])}`, 'bad …'],
+    ['an array that begins with a Buffer', 'x', `bad ${inspect([Buffer.of(), 4711])}`, 'bad …'],
   ])('hides what a message quotes from the payload: %s', async (_, payload, thrown, reason) => {
     expect(await reasonFor(thrown, payload)).toBe(reason)
   })
@@ -208,10 +212,27 @@ describe('parse', () => {
     'replicas must be in [1, 10]',
     'expected { version }',
     'expected { version: string }',
+    'expected { version: <string> }',
     'bad element at [0]',
     'usage: deploy VERSION [-e]',
   ])('keeps the brackets of a message: %s', async (thrown) => {
     expect(await reasonFor(thrown, '{"hosts":[7]}')).toBe(thrown)
+  })
+
+  // Searching a long message for each value of a long payload would take quadratic time.
+  it.each(['"', "'", '`', '[', '{'])(
+    'cuts a message of more than 2,000 characters at its first %s',
+    async (mark) => {
+      const message = (length: number) => `no field ${mark}id in `.padEnd(length, 'x')
+      expect(await reasonFor(message(2_000), '{"a":1}')).toBe(message(150))
+      expect(await reasonFor(message(2_001), '{"a":1}')).toBe('no field …')
+    },
+  )
+
+  it('keeps the start of a long message that has neither quotes nor brackets', async () => {
+    const ids = Array.from({ length: 1_000 }, (_, index) => 100_000 + index)
+    const thrown = `unknown ids: ${ids.join(', ')}`
+    expect(await reasonFor(thrown, JSON.stringify(ids))).toBe(thrown.slice(0, 150))
   })
 
   it('keeps line ends of a name or a key out of its error', async () => {
