@@ -7,13 +7,16 @@ import { TestAgent } from 'serfx/testing'
 import type { Dashboard } from '../../examples/dashboard/server/dashboard'
 import { newLines } from '../../examples/dashboard/server/log-overlap'
 import { startCluster } from '../support/agents/cluster'
+import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
+import { valueOf } from '../support/observe/values'
 import { runFolder } from '../support/run/run-folder'
 import { until } from '../support/time/until'
 import { API, dashboardOf, WEB_1 } from './dashboard'
 
 const FOR_ALL = { config: { event_handlers: ['cat'] } }
+const MISSING = 'dashboard: lines may be missing here'
 
 const fire = (agent: SerfAgent, name: string, payload = '') =>
   serf(agent, 'event', '-coalesce=false', name, payload)
@@ -231,18 +234,73 @@ it.concurrent(
   },
 )
 
-it.concurrent('shows all equal lines, and one gap if the agent logs more than it keeps', async () => {
+it.concurrent('shows all equal lines, and marks the place if the agent logs more than it keeps', async () => {
   await using agent = await TestAgent.start()
   await using dashboard = await connected(agent)
   for (const total of [200, 400]) {
     for (let count = 0; count < 200; count++) agent.log('agent: the same')
     await until(`${total} lines`, () => linesWith(dashboard, 'the same').length === total)
   }
-  expect(rows(dashboard)).toEqual([])
+  expect(linesWith(dashboard, MISSING)).toEqual([])
   for (let count = 1; count <= 600; count++) agent.log(`agent: line ${count}`)
   await until('the last line', () => linesWith(dashboard, 'line 600')[0])
-  expect([linesWith(dashboard, 'agent: line').length, rows(dashboard)]).toEqual([512, ['gap skipped']])
+  expect([linesWith(dashboard, 'agent: line').length, rows(dashboard)]).toEqual([512, []])
+  expect(dashboard.cluster.state.log.slice(511, 514)).toMatchObject([
+    { line: expect.stringContaining('agent: line 89') },
+    { line: expect.stringContaining(MISSING), level: 'warn' },
+    { line: expect.stringContaining('the same') },
+  ])
 })
+
+it.concurrent.each([
+  ['no gap without a script', [], []],
+  ['no gap beside a script for member events', ['member-failed=true'], []],
+  ['a gap beside a script for queries', ['query:restart=true'], ['gap skipped']],
+  ['a gap beside a script for user events', ['user:deploy=true'], ['gap skipped']],
+])('when a burst of events scrolls the log, it shows %s', async (_, event_handlers, gaps) => {
+  await using agent = await SerfAgent.start({ name: API, config: { event_handlers } })
+  // The dashboard must not visit the log during the burst, however slow this machine is.
+  let held: (() => void)[] | undefined
+  using proxy = await proxyOf(agent, (chunk, to, isRequest) =>
+    held && isRequest && chunk.includes('monitor') ? held.push(() => to.write(chunk)) : to.write(chunk),
+  )
+  await using dashboard = await connected(proxy)
+  using connection = await opened(agent)
+  await fire(agent, 'first')
+  await shows(dashboard, 'user first')
+  held = []
+  await until('the next visit', () => held?.length)
+  for (let key = 0; key < 300; key++) await valueOf(connection.event('purge', `${key}`, { coalesce: false }))
+  for (const send of held.splice(0)) send()
+  held = undefined
+
+  await until('the mark in the log', () => linesWith(dashboard, MISSING)[0])
+  expect(rows(dashboard).filter((row) => row.startsWith('gap'))).toEqual(gaps)
+  expect(await (await fetch(`${dashboard.url}metrics`)).text()).toContain(
+    `serf_stream_gaps_total ${gaps.length}\n`,
+  )
+  if (gaps.length === 0) await until('all events', () => dashboard.cluster.eventTotals.get('user') === 301)
+})
+
+it.concurrent(
+  'marks the lines that it has missed while it was cut off, but none after a restart',
+  async () => {
+    await using agent = await SerfAgent.start({ name: API })
+    using proxy = await proxyOf(agent)
+    await using dashboard = await connected(proxy)
+    await using again = await agent.restarted()
+    await until('the new log', () => linesWith(dashboard, 'Serf agent starting').length === 2)
+    expect(linesWith(dashboard, MISSING)).toEqual([])
+
+    proxy.cut()
+    using connection = await opened(again)
+    for (let key = 0; key < 300; key++)
+      await valueOf(connection.event('purge', `${key}`, { coalesce: false }))
+    proxy.heal()
+    await until('the log', () => linesWith(dashboard, 'user-event: purge')[0])
+    expect(linesWith(dashboard, MISSING)).toHaveLength(1)
+  },
+)
 
 it.concurrent('shows one gap for a burst of dropped events', async () => {
   await using agent = await TestAgent.start()

@@ -70,8 +70,7 @@ function description({ type, names, payload, completeUntil }: ShownEvent): Templ
   const [name = ''] = names
   if (type === 'gap') {
     const since = completeUntil === undefined ? '' : ` since ${timeOf(completeUntil)}`
-    const what = name === 'skipped' ? 'log lines or events' : 'events'
-    return html`${what} may be missing${since} <small class="extra">${GAPS[name]}</small>`
+    return html`events may be missing${since} <small class="extra">${GAPS[name]}</small>`
   }
   if (type === 'user' || type === 'query')
     return html`<bdi class="name">${visible(name)}</bdi>
@@ -86,5 +85,5 @@ const GAPS: Readonly<Record<string, string>> = {
   replaced: 'Another agent took over.',
   restarted: 'The dashboard was restarted.',
   dropped: 'The agent dropped events, because one of its clients was too slow.',
-  skipped: 'The agent logged faster than the dashboard could read.',
+  skipped: 'The dashboard takes some events from the log, which the agent wrote too fast.',
 }

@@ -7,6 +7,8 @@ import { LoggedRedeliveries } from './logged-redeliveries'
 const BURST_PAUSE = 2_000
 /** A burst that goes on gets another gap after this long, in ms. */
 const BURST_LENGTH = 10_000
+/** Shown in the log where two visits do not fit together. */
+const MISSING_LINES = '[WARN] dashboard: lines may be missing here, because the agent keeps only its last 512'
 
 export interface Visit {
   address: string
@@ -34,22 +36,26 @@ export class LogReader {
   constructor(private readonly cluster: Cluster) {}
 
   read(visit: Visit): void {
-    const { address, isFirst, agentLtime } = visit
-    const { lines, complete } = newLines(this.#kept.get(address) ?? [], visit.lines)
+    const { address, isFirst, streamed, agentLtime } = visit
+    const previous = this.#kept.get(address)
+    const { lines, complete } = newLines(previous ?? [], visit.lines)
     const isSameAgent = address === this.#address
     this.#kept.set(address, visit.lines)
     this.#address = address
     this.#highestLtime = Math.max(this.#highestLtime, agentLtime)
+    const started = startedIn(visit.lines)
+    // A log that still has the agent's start is whole, even if it is that of a restarted agent.
+    if (previous && !complete && started?.earlier !== false) this.cluster.addLogLines([MISSING_LINES])
     this.cluster.addLogLines(lines)
 
     if (!isFirst) {
+      const streamsAll = streamed.includes('user') && streamed.includes('query')
       if (lines.some(reportsDrop)) this.#addGap('dropped')
-      else if (!complete) this.#addGap('skipped')
+      else if (!complete && !streamsAll) this.#addGap('skipped')
       this.#addEvents(lines, visit)
       return
     }
     // A new connection has its own gap. Its events only count if the log continues where the dashboard left off.
-    const started = startedIn(visit.lines)
     this.cluster.setDetails({ started })
     const hasRestarted = agentLtime < this.#highestLtime || (isSameAgent && started?.earlier === false)
     if (isSameAgent && complete) this.#addEvents(lines, visit)
