@@ -9,6 +9,7 @@
 //
 // All members of a wave deploy at the same time, so no wave may contain all nodes of a service. The handler must answer
 // `ok` only when its service accepts requests again. Otherwise the next wave goes down while this one is still down.
+// If the service loses its tags when it stops, also wait 10 s, until the load balancers have seen them again.
 //
 // A member that is in two waves is deployed twice, so use one tag for all waves. With --members, nothing begins unless
 // that many members are alive. Without it, nobody notices if the agent is alone, or has forgotten a failed member in a

@@ -109,9 +109,9 @@ it.concurrent(
       expect(
         balancer
           .read('loaded')
-          .match(/server \S+;/g)
+          .match(/server .*;/g)
           ?.sort(),
-      ).toEqual([first, second].map(({ address }) => `server ${address}:8080;`)),
+      ).toEqual([first, second].map(({ address }) => `server ${address}:8080 max_fails=0;`)),
     )
   },
 )
