@@ -118,7 +118,8 @@ export abstract class Commands {
 
   /**
    * Joins the cluster of the given agents, and emits how many of them were reached. Nothing is sent until you
-   * subscribe. If none was reached, it fails with an `RpcError` (`AGENT_ERROR`) whose `body` is 0.
+   * subscribe. If none was reached, it fails with an `RpcError` (`AGENT_ERROR`) whose `body` is 0. Your own agent
+   * counts too if it is among them, so a success does not mean that it has found a cluster.
    * @param addresses Each agent's gossip address, `host:port`, not its RPC address. If you leave out the port, your
    *   agent uses its own gossip port, which is usually 7946.
    * @param options.replay Whether the agent also delivers the cluster's old user events. Default: false.

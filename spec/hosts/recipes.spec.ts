@@ -1,6 +1,8 @@
-import { allAlive, startAgent, startCluster } from '../support/hosts/cluster'
+import { readdirSync } from 'node:fs'
+import { allAlive, type Config, startAgent, startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
-import { fromManual, replaced } from '../support/hosts/manual'
+import type { Host } from '../support/hosts/host'
+import { fromManual, replaced, withPathsOf } from '../support/hosts/manual'
 import { Network } from '../support/hosts/network'
 
 jest.setTimeout(SPEC_TIMEOUT)
@@ -40,22 +42,54 @@ it.concurrent(
 )
 
 it.concurrent(
-  'retry-join.mjs tries until another agent is up, although its own address is in the list',
+  'retry-join.mjs tries until another agent is up, however its own machine is written in the list',
   async () => {
     await using network = await Network.start(2)
     const [here, there] = [network.host(1), network.host(2)]
+    here.write('/etc/hosts', `${here.address} web-1\n${there.address} web-2\n`)
     await startAgent(network, here, { retry_join: [] })
-    const program = here.run([
-      'node',
-      here.write('retry-join.mjs', fromManual('retry-join.mjs')),
-      here.address,
-      there.address,
-    ])
-    await eventually(() => expect(program.stderr).toContain('connection refused'))
+    const file = here.write('retry-join.mjs', fromManual('retry-join.mjs'))
+    const programs = [
+      [here.address, there.address],
+      [`${here.address}:7946`, `${there.address}:7946`],
+      ['web-1', 'web-2'],
+    ].map((seeds) => here.run(['node', file, ...seeds]))
+    const withoutOwn = here.run(['node', file, there.address])
+    for (const program of programs) await eventually(() => expect(program.stderr).toContain('still alone'))
+    await eventually(() => expect(withoutOwn.stderr).toContain('connection refused'))
 
     await startAgent(network, there, { retry_join: [] })
-    expect([await program.ended(), program.stdout]).toEqual([0, 'agents reached: 1\n'])
+    for (const program of [...programs, withoutOwn])
+      expect([await program.ended(), program.stdout]).toEqual([0, '2 members are alive\n'])
     await allAlive(network.hosts)
+  },
+)
+
+it.concurrent(
+  'web-servers.mjs follows a role that a service sets or removes, and a pruned node',
+  async () => {
+    const withScript = (host: Host): Config => {
+      host.write('/opt/handlers/web-servers.mjs', fromManual('web-servers.mjs'))
+      return JSON.parse(withPathsOf(host, fromManual('web-servers.json'))) as Config
+    }
+    await using network = await startCluster(3, {
+      config: (host) => (host.number === 1 ? { ...withScript(host), tags: {} } : {}),
+    })
+    const [here, changing, pruned] = [network.host(1), network.host(2), network.host(3)]
+    const hasFilesOf = (...hosts: Host[]) =>
+      eventually(() =>
+        expect(readdirSync(`${here.folder}/web-servers`).sort()).toEqual(
+          hosts.map(({ name }) => `${name}.txt`),
+        ),
+      )
+    await hasFilesOf(changing, pruned)
+    await changing.serf('tags', '-delete', 'role').succeeded()
+    await hasFilesOf(pruned)
+    changing.node(fromManual('peers.mjs'))
+    await hasFilesOf(changing, pruned)
+    // Pruned while it is alive, so that there is no `member-failed` before the `member-reap`.
+    await here.serf('force-leave', '-prune', pruned.name).succeeded()
+    await hasFilesOf(changing)
   },
 )
 

@@ -86,6 +86,7 @@ export const FORMS: Readonly<Partial<Record<Action, Form>>> = {
       const listed = addresses.join(', ')
       return {
         button: 'Join',
+        note: "Leave out this agent's own address, because joining itself counts as a success.",
         request: {
           body: { addresses },
           question: `Join ${listed}? The two clusters become one.`,

@@ -32,6 +32,8 @@ const MARKS = {
   'remove-old-keys.sh': 'serf keys -remove=',
   'through-tls.mjs': '// through-tls.mjs',
   'restart-handler.json': '"query:restart=',
+  'web-servers.mjs': '// web-servers.mjs',
+  'web-servers.json': '/web-servers.mjs"',
   'serf.json': '"keyring_file":',
 }
 
