@@ -27,7 +27,7 @@ beforeAll(async () => {
     'query:kernel=uname -sr',
     'query:load=echo 0.7',
     'query:backup=echo success',
-    'query:disk=echo {}',
+    'query:memory=echo {}',
   ]
   agent = await SerfAgent.start({
     name: 'web-1',

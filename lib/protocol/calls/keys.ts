@@ -11,7 +11,8 @@ export interface KeyReport {
   keys: Record<string, number>
   /**
    * The error messages by node. If `listKeys` succeeds and a node has a message here, that node had too many keys for
-   * one answer, and `keys` is incomplete. Source: serf 0.11.0, serf/internal_query.go, `keyListResponseWithCorrectSize`.
+   * one answer, and `keys` is incomplete.
+   * Source: serf 0.11.0, serf/internal_query.go, `keyListResponseWithCorrectSize`.
    */
   messages: Record<string, string>
   /** How many nodes reported a failure. */
