@@ -50,8 +50,8 @@ export class LogReader {
 
     if (!isFirst) {
       const streamsAll = streamed.includes('user') && streamed.includes('query')
-      if (lines.some(reportsDrop)) this.#addGap('dropped')
-      else if (!complete && !streamsAll) this.#addGap('skipped')
+      if (lines.some(reportsDrop)) this.addGap('dropped')
+      else if (!complete && !streamsAll) this.addGap('skipped')
       this.#addEvents(lines, visit)
       return
     }
@@ -77,7 +77,8 @@ export class LogReader {
     )
   }
 
-  #addGap(reason: 'dropped' | 'skipped'): void {
+  /** Adds a gap, unless the same burst already has one. */
+  addGap(reason: 'dropped' | 'skipped'): void {
     const at = Date.now()
     const isSameBurst = at - this.#lastLossAt < BURST_PAUSE && at - this.#lastGapAt < BURST_LENGTH
     this.#lastLossAt = at

@@ -15,6 +15,7 @@ import {
 import { type AgentStats, createClient } from 'serfx'
 import type { Cluster } from './cluster'
 import { every } from './every'
+import { FloodLosses } from './flood-losses'
 import type { LogReader } from './log-reader'
 import { typesWithoutScript } from './scripts'
 import { visitLog } from './visit-log'
@@ -64,10 +65,14 @@ export function readAgent(
 
   function readCluster(first: AgentStats): Observable<unknown> {
     const streamed = typesWithoutScript(first)
+    const losses = new FloodLosses()
     return merge(
       (streamed.length > 0 ? stream(streamed) : EMPTY).pipe(
         bufferTime(COLLECT),
         filter((events) => events.length > 0),
+        tap((events) => {
+          if (losses.add(events)) logReader.addGap('dropped')
+        }),
         concatMap((events) => ltime$.pipe(tap((ltime) => cluster.addStreamEvents(events, ltime)))),
       ),
       every(2_000, () => stats$),
