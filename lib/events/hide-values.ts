@@ -59,8 +59,9 @@ function valuesIn(payload: string): string[] | undefined {
  * Decoders such as msgpackr append what they have read so far, and checks may print the data. These match the start of
  * an object or an array, in JSON or as Node prints it, but not `{ version }`, `hosts[0]`, `[deploy]` or `[1, 10]`.
  */
-const OBJECT = /\{(?:\n|\s*["']| \w+: (?:[-\d"'`[{]|true|false|null|undefined|<Buffer )).*/s
-const ARRAY = /(?<![\w\]])\[(?:\n|\s*["'{[]| (?:-?\d|undefined|<Buffer )|(?:-?[\d.]+|true|false|null),\S).*/s
+const OBJECT = /\{(?:\n|\s*["']| \w+: (?:[-\d"'`[{]|true|false|null|undefined\b|<Buffer )).*/s
+const ARRAY =
+  /(?<![\w\]])\[(?:\n|\s*["'{[]| (?:-?\d|undefined\b|<Buffer )|(?:-?[\d.]+|true|false|null),\S).*/s
 
 /** For a message that a parser has thrown, which may also print the payload's data or put it in brackets. */
 export function withoutData(message: string, payload: string): string {

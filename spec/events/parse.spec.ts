@@ -213,6 +213,7 @@ describe('parse', () => {
     'expected { version }',
     'expected { version: string }',
     'expected { version: <string> }',
+    'expected { version: undefinedOrString }',
     'bad element at [0]',
     'usage: deploy VERSION [-e]',
   ])('keeps the brackets of a message: %s', async (thrown) => {
