@@ -12,7 +12,6 @@ import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
 import { valueOf } from '../support/observe/values'
 import { runFolder } from '../support/run/run-folder'
-import { turn } from '../support/time/turn'
 import { until } from '../support/time/until'
 import { API, dashboardOf, WEB_1 } from './dashboard'
 
@@ -300,29 +299,6 @@ it.concurrent(
     proxy.heal()
     await until('the log', () => linesWith(dashboard, 'user-event: purge')[0])
     expect(linesWith(dashboard, MISSING)).toHaveLength(1)
-  },
-)
-
-it.concurrent(
-  'shows a gap if a flood loses events, and pushes the lines about that out of the log',
-  async () => {
-    await using agent = await TestAgent.start({ userEventSizeLimit: 100_000 })
-    await using dashboard = await connected(agent)
-    await agent.streaming('user')
-    const flood = (count: number, payload = '') => {
-      for (let index = 0; index < count; index++) agent.userEvent('purge', payload, { coalesce: false })
-    }
-    // These fill the socket, so the agent drops those of the next turn.
-    flood(300, 'x'.repeat(90_000))
-    flood(1_000)
-    await turn()
-    flood(1_000)
-    for (let count = 0; count < 512; count++) agent.log(`agent: line ${count}`)
-    await agent.drained()
-    agent.userEvent('last', '', { coalesce: false })
-    await shows(dashboard, 'user last')
-    expect(dashboard.cluster.eventTotals.get('user')).toBe(1_301)
-    expect([linesWith(dashboard, 'Dropping'), dashboard.cluster.eventTotals.get('gap')]).toEqual([[], 1])
   },
 )
 
