@@ -203,8 +203,8 @@ export abstract class Commands {
    * Emits a report with the keys of all keyrings, and how many members have each one. Nothing is sent until you
    * subscribe. It fails for the same reasons as {@link Commands.installKey}.
    *
-   * With [more than 16 keys](../../docs/keys.md#too-many-keys), an agent's answer may be too long. It then cuts the list
-   * and says so in `messages`, but up to Serf 0.9.7 it can crash instead.
+   * With [more than 16 keys](../../docs/keys.md#too-many-keys), an agent's answer may be too long. It then cuts the
+   * list and says so in `messages`, but up to Serf 0.9.7 it can crash instead.
    */
   readonly listKeys = (): Observable<KeyReport> => this.run(listKeysCall())
 

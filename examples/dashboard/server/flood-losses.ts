@@ -1,6 +1,6 @@
 import type { QueryEvent, UserEvent } from 'serfx'
 
-/** An agent only drops events while this many wait for a stream. Source: agent/ipc_event_stream.go, `newEventStream`. */
+/** An agent only drops events if this many wait for a stream. Source: agent/ipc_event_stream.go, `newEventStream`. */
 const QUEUE = 512
 /** Events that arrive within this time count as one flood, in ms. */
 const WINDOW = 2_000

@@ -92,7 +92,7 @@ export const STREAM_PROMISES: ManualPromise[] = [
     },
   },
   {
-    says: '`membership`, `lookup` and `keepTags` are safe beside every script in that list',
+    says: '`membership`, `lookup` and `keepTags` are safe beside every script that `serf info` lists',
     atEnd({ requests }) {
       for (const { filter = '', scripts } of requests) {
         if (filter.startsWith('member-')) ok(!/\*|member-/.test(scripts.join()), `it has streamed ${filter}`)
