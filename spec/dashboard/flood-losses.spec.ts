@@ -35,13 +35,14 @@ it('the dashboard shows a gap if a flood loses events, and the log has moved on'
 })
 
 it.each([
-  ['a hole in a flood', true, events(1, 600), events(700, 800)],
-  ['a whole flood', false, events(1, 600), events(601, 900)],
-  ['a flood in another order', false, events(1, 600).reverse(), events(601, 900).reverse()],
-  ['one ltime that a coalesced event has taken', false, events(1, 600), events(602, 900)],
-  ['a hole among too few events to fill the queue', false, events(1, 100), events(700, 800)],
-  ['a hole among coalesced events', false, events(1, 600), events(700, 800, { coalesce: true })],
-  ['a hole among queries', false, events(1, 600), events(700, 800, { type: 'query' })],
+  ['a hole in a flood', true, events(1, 600), events(700, 1_300)],
+  ['a whole flood', false, events(1, 600), events(601, 1_300)],
+  ['a flood in another order', false, events(1, 600).reverse(), events(601, 1_300).reverse()],
+  ['a hole that late events can still fill', false, events(1, 600), events(700, 1_000)],
+  ['one ltime that a coalesced event has taken', false, events(1, 600), events(602, 1_300)],
+  ['a hole among too few events to fill the queue', false, events(1, 100), events(1_700, 1_800)],
+  ['a hole among coalesced events', false, events(1, 600), events(700, 1_300, { coalesce: true })],
+  ['a hole among queries', false, events(1, 600), events(700, 1_300, { type: 'query' })],
 ])('%s counts as a loss: %s', (_, isLoss, first, second) => {
   jest.useFakeTimers()
   const losses = new FloodLosses()
@@ -54,4 +55,12 @@ it('a hole between two floods is no loss', () => {
   losses.add(events(1, 600))
   jest.advanceTimersByTime(2_000)
   expect(losses.add(events(700, 1_300))).toBe(false)
+})
+
+it('a late event does not make a hole of those that came long before it', () => {
+  jest.useFakeTimers()
+  const losses = new FloodLosses()
+  losses.add(events(2, 400))
+  jest.advanceTimersByTime(2_000)
+  expect(losses.add([...events(1, 1), ...events(401, 1_300)])).toBe(false)
 })

@@ -2,9 +2,11 @@ import type { QueryEvent, UserEvent } from 'serfx'
 
 /** An agent only drops events if this many wait for a stream. Source: agent/ipc_event_stream.go, `newEventStream`. */
 const QUEUE = 512
+/** An agent ignores an event that more than this many have overtaken. Source: serf/serf.go, `handleUserEvent`. */
+const OVERTAKEN = 512
 /** Events that arrive within this time count as one flood, in ms. */
 const WINDOW = 2_000
-/** This share of the ltimes may be missing without a loss, because some events are still on their way or coalesced. */
+/** This share of the ltimes may be missing without a loss, because coalesced events have ltimes too. */
 const TOLERANCE = 0.01
 
 /**
@@ -12,20 +14,25 @@ const TOLERANCE = 0.01
  * rest of the flood can push those lines out of its log before the next visit.
  */
 export class FloodLosses {
+  /** All events that have arrived with an ltime above `#forgotten`. */
   #recent: { at: number; ltime: number }[] = []
+  #forgotten = 0
 
-  /** Adds events that the stream has just delivered, and returns whether some of the recent ones are missing. */
+  /** Adds events that the stream has just delivered, and returns whether some of the recent ones are lost. */
   add(events: readonly (UserEvent | QueryEvent)[]): boolean {
-    const at = Date.now()
+    const now = Date.now()
     // Coalescing and the filters of queries leave out ltimes on purpose.
-    const added = events.filter((event) => event.type === 'user' && !event.coalesce)
-    this.#recent = [
-      ...this.#recent.filter((event) => at - event.at < WINDOW),
-      ...added.map(({ ltime }) => ({ at, ltime })),
-    ]
-    const count = this.#recent.length
-    const lowest = this.#recent.reduce((lowest, { ltime }) => Math.min(lowest, ltime), Infinity)
-    const highest = this.#recent.reduce((highest, { ltime }) => Math.max(highest, ltime), 0)
-    return count > QUEUE && highest - lowest + 1 > count * (1 + TOLERANCE)
+    for (const event of events)
+      if (event.type === 'user' && !event.coalesce) this.#recent.push({ at: now, ltime: event.ltime })
+    for (const { at, ltime } of this.#recent)
+      if (now - at >= WINDOW) this.#forgotten = Math.max(this.#forgotten, ltime)
+    this.#recent = this.#recent.filter(({ ltime }) => ltime > this.#forgotten)
+    if (this.#recent.length <= QUEUE) return false
+
+    const ltimes = this.#recent.map(({ ltime }) => ltime)
+    const lowest = ltimes.reduce((a, b) => Math.min(a, b))
+    const lastOverdue = ltimes.reduce((a, b) => Math.max(a, b)) - OVERTAKEN
+    const arrived = ltimes.filter((ltime) => ltime <= lastOverdue).length
+    return lastOverdue - lowest + 1 - arrived > ltimes.length * TOLERANCE
   }
 }
