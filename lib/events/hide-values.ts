@@ -59,14 +59,16 @@ function valuesIn(payload: string): string[] | undefined {
  * Decoders such as msgpackr append what they have read so far, and checks may print the data. These match the start of
  * an object or an array, in JSON or as Node prints it, but not `{ version }`, `hosts[0]`, `[deploy]` or `[1, 10]`.
  */
-const OBJECT = /\{(?:\n|\s*["']| \w+: (?:[-\d"'`[{]|true|false|null|undefined\b|<Buffer )).*/s
-const ARRAY =
-  /(?<![\w\]])\[(?:\n|\s*["'{[]| (?:-?\d|undefined\b|<Buffer )|(?:-?[\d.]+|true|false|null),\S).*/s
+const OBJECT = /\{(?:\n|\s*["']| \w+: (?:[-\d"'`[{]|true|false|null)).*/s
+const ARRAY = /(?<![\w\]])\[(?:\n|\s*["'{[]| -?\d|(?:-?[\d.]+|true|false|null),\S).*/s
+/** Cut last, because a quoted payload that contains such text would not be recognized without its end. */
+const BEGINS_WITH_UNDEFINED_OR_BUFFER = /(?:\{ \w+:|(?<![\w\]])\[) (?:undefined\b|<Buffer ).*/s
 
 /** For a message that a parser has thrown, which may also print the payload's data or put it in brackets. */
 export function withoutData(message: string, payload: string): string {
   const start = message.replace(OBJECT, '…').replace(ARRAY, '…')
-  return withoutValuesInBrackets(withoutValues(start, payload), payload)
+  const text = withoutValues(start, payload).replace(BEGINS_WITH_UNDEFINED_OR_BUFFER, '…')
+  return withoutValuesInBrackets(text, payload)
 }
 
 /** Hides the text between brackets if it has a value of the payload, or is a long part of one. */

@@ -198,6 +198,18 @@ describe('parse', () => {
     ['an array as Node prints it', 'x', `bad ${inspect([4711])}`, 'bad …'],
     ['an object that begins with undefined', 'x', `bad ${inspect({ user: undefined, pin: 4711 })}`, 'bad …'],
     ['an object that begins with a Buffer', 'x', `bad ${inspect({ id: Buffer.of(1), pin: 4711 })}`, 'bad …'],
+    [
+      'a payload with such an object in it',
+      'pw=s3cret { a: undefined }',
+      'bad pw=s3cret { a: undefined }',
+      'bad …',
+    ],
+    [
+      'a string with such an array in it',
+      '["s3cret [ undefined ]"]',
+      'bad "s3cret [ undefined ]"',
+      'bad "…"',
+    ],
     ['an array that begins with undefined', 'x', `bad ${inspect([undefined, 4711])}`, 'bad …'],
     ['an array that begins with a Buffer', 'x', `bad ${inspect([Buffer.of(), 4711])}`, 'bad …'],
   ])('hides what a message quotes from the payload: %s', async (_, payload, thrown, reason) => {
