@@ -126,6 +126,17 @@ it.concurrent('a rolling restart goes on after a warning of systemctl', async ()
   expect(network.hosts.map(restartsOf)).toEqual([1, 1])
 })
 
+it.concurrent.each([
+  ['a name, as Docker does', 'api'],
+  ['more than fits into an answer, as pm2 does', 'api online '.repeat(200)],
+])('a rolling restart works with a command that prints %s', async (_, output) => {
+  await using network = await startWebHosts(2)
+  for (const host of network.hosts) setSystemctl(host, `${NOTE_RESTART}; echo '${output}'`)
+  await roll(network.host(1), 2, impatient).succeeded()
+  expect(network.hosts.map(restartsOf)).toEqual([1, 1])
+  for (const host of network.hosts) expect(host.read('/var/log/restart.log')).toBe(`${output}\n`)
+})
+
 it.concurrent(
   'a rolling restart does not say that a node was not asked if it dies in its restart',
   async () => {
