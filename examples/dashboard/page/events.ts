@@ -84,6 +84,6 @@ const GAPS: Readonly<Record<string, string>> = {
   reconnected: 'The agent was down, or could not be reached.',
   replaced: 'Another agent took over.',
   restarted: 'The dashboard was restarted.',
-  dropped: 'The agent dropped events, because one of its clients was too slow.',
+  dropped: 'The agent dropped events, or part of a flood seems to be lost.',
   skipped: 'The dashboard takes some events from the log, which the agent wrote too fast.',
 }

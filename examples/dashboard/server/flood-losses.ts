@@ -10,15 +10,16 @@ const WINDOW = 2_000
 const TOLERANCE = 0.01
 
 /**
- * Notices from their ltimes that user events of a flood are missing. The agent logs each event that it drops, but the
- * rest of the flood can push those lines out of its log before the next visit.
+ * Estimates from their ltimes whether user events of a flood are missing. The agent logs each event that it drops, but
+ * the rest of the flood can push those lines out of its log before the next visit. The estimate can be wrong either
+ * way, because senders share ltimes, and coalescing leaves some out.
  */
 export class FloodLosses {
   /** All events that have arrived with an ltime above `#forgotten`. */
   #recent: { at: number; ltime: number }[] = []
   #forgotten = 0
 
-  /** Adds events that the stream has just delivered, and returns whether some of the recent ones are lost. */
+  /** Adds events that the stream has just delivered, and returns whether some of the recent ones seem lost. */
   add(events: readonly (UserEvent | QueryEvent)[]): boolean {
     const now = Date.now()
     // Coalescing and the filters of queries leave out ltimes on purpose.
