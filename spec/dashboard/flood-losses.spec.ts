@@ -17,6 +17,8 @@ it('the dashboard shows a gap if a flood loses events, and the log has moved on'
   await using agent = await TestAgent.start({ userEventSizeLimit: 100_000 })
   await using dashboard = await dashboardOf(agent)
   const { cluster } = dashboard
+  // Events that come before the dashboard is ready count as old.
+  await until('the agent', () => cluster.state.connection.status === 'ready')
   await agent.streaming('user')
   const flood = (count: number, payload = '') => {
     for (let index = 0; index < count; index++) agent.userEvent('purge', payload, { coalesce: false })
