@@ -1,7 +1,7 @@
 /**
  * Details that the `code` of an error does not give.
  * - `TOO_LARGE`: the payload is too large, or all tags of the node together are.
- * - `ALREADY_ANSWERED`: the node has answered the query before.
+ * - `ALREADY_ANSWERED`: the node has answered the query before, or only a relayed copy of this answer has failed.
  * - `RECEIVED`, `NOT_RECEIVED`: whether the node that `ask` asked has received the query.
  */
 export type ErrorReason = 'TOO_LARGE' | 'ALREADY_ANSWERED' | 'RECEIVED' | 'NOT_RECEIVED'

@@ -99,7 +99,7 @@ export interface QueryEvent extends CommonQueryEvent {
    *
    * It fails with `RpcError` (`INVALID_QUERY_ID`) after the deadline, and with `ConnectionError` if the connection on
    * which the query arrived has ended. An `RpcError` (`AGENT_ERROR`) has the `reason` `ALREADY_ANSWERED` if the node
-   * has answered before, or `TOO_LARGE` if the answer is too large.
+   * has answered before or only a relayed copy has failed, and `TOO_LARGE` if the answer is too large.
    */
   respond(payload?: Payload): Observable<void>
 }

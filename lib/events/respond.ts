@@ -70,7 +70,8 @@ export interface RespondOptions<E> {
  * has returned.
  *
  * Without `onError`, it fails if `project` fails or an answer cannot be sent, with a TypeError if the value is not a
- * payload. It does not fail if `close()` interrupts an answer, or if another program on the node has answered first.
+ * payload. It does not fail if `close()` interrupts an answer, if another program on the node has answered first, or if
+ * the agent only cannot send a relayed copy.
  * @throws TypeError if `project` is not a function, or for an unknown option.
  * @example
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()
@@ -152,7 +153,7 @@ export const send = (event: Query, answer: unknown): Observable<unknown> =>
     }),
   )
 
-/** Whether the user has closed the connection, or another program of the node has answered first. */
+/** Whether the user has closed the connection, or the node's answer has been sent in spite of the error. */
 function isNoFailure(error: unknown): boolean {
   const { reason, cause } = Object(error) as Partial<SerfError>
   return reason === 'ALREADY_ANSWERED' || [codeOf(error), codeOf(cause)].includes('CLOSED')
