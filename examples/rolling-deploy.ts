@@ -7,9 +7,9 @@
 // does not begin if one of its members has failed. The agents start examples/deploy-handler.mjs, which installs the
 // version.
 //
-// All members of a wave deploy at the same time, so no wave may contain all nodes of a service. The handler must answer
-// `ok` only when its service accepts requests again. Otherwise the next wave goes down while this one is still down.
-// If the service loses its tags when it stops, also wait 10 s, until the load balancers have seen them again.
+// All members of a wave deploy at the same time, so no wave may contain all nodes of a service. There is no pause
+// between the waves. So before the handler answers `ok`, it must wait until its service accepts requests, and then 15 s
+// more, until the load balancers use the node again. --timeout has to cover that too.
 //
 // A member that is in two waves is deployed twice, so use one tag for all waves. With --members, nothing begins unless
 // that many members are alive. Without it, nobody notices if the agent is alone, or has forgotten a failed member in a

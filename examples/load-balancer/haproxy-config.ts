@@ -7,8 +7,7 @@ const addressOf = ({ address, port }: Server) =>
  * The text of the configuration. `check` lets HAProxy itself notice a dead server, which takes some seconds. Until
  * then, `redispatch 1` sends a request to another server as soon as one connection has failed.
  *
- * By default, a server that is back stays unused for 2 to 4 s more, and a rolling restart stops the next one meanwhile.
- * `rise` and `downinter` shorten that time.
+ * By default, a server that is back stays unused for 2 to 4 s more. `rise` and `downinter` shorten that time.
  */
 export const haproxyConfig = (listen: string, servers: readonly Server[]): string => `\
 # Written by serfx's example load-balancer.ts. Changes made here are lost.

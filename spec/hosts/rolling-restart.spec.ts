@@ -27,8 +27,11 @@ const startWebHosts = (size: number, { hasService = false } = {}): Promise<Netwo
 
 const restartsOf = (host: Host): number => host.read('restarts').split('restart api\n').length - 1
 
+/** Leaves out the pause, which only a proxy needs. restart-behind-a-proxy.spec.ts keeps it. */
 const roll = (host: Host, nodes: number, edit = (code: string) => code): Child =>
-  runFromManual(host, 'rolling-restart.mjs', [String(nodes)], { edit })
+  runFromManual(host, 'rolling-restart.mjs', [String(nodes)], {
+    edit: (code) => edit(replaced(code, 'pause = 15_000', 'pause = 0')),
+  })
 
 /** Leaves less time to wait for an answer that does not come. */
 const impatient = (code: string): string => replaced(code, '60_000', '8_000')

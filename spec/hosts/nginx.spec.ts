@@ -1,0 +1,66 @@
+import { startCluster } from '../support/hosts/cluster'
+import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import type { Host } from '../support/hosts/host'
+import { type NginxSettings, startNginx } from '../support/hosts/nginx'
+
+jest.setTimeout(SPEC_TIMEOUT)
+
+/** It notes each request, and answers with the name of its host, unless there is a file `hang`. */
+const SERVICE = `
+  import { appendFileSync, existsSync } from 'node:fs'
+  import { createServer } from 'node:http'
+  import { hostname } from 'node:os'
+  createServer(({ method }, response) => {
+    appendFileSync('requests', method + '\\n')
+    if (!existsSync('hang')) response.end(hostname())
+  }).listen(8080, () => console.log('listening'))`
+
+/** Two web hosts behind nginx on a third host. */
+async function startHosts(settings: NginxSettings) {
+  const network = await startCluster(3, {
+    config: ({ number }) => ({ tags: number === 3 ? {} : { role: 'web', port: '8080' } }),
+  })
+  const [web, proxy] = [network.hosts.slice(0, 2), network.host(3)]
+  try {
+    for (const host of web) await host.node(SERVICE).printed('listening')
+    await startNginx(proxy, web, settings)
+  } catch (error) {
+    await network[Symbol.asyncDispose]()
+    throw error
+  }
+  return { web, proxy, [Symbol.asyncDispose]: () => network[Symbol.asyncDispose]() }
+}
+
+/** Sends requests one after another. Returns the body of each success, and the status of each failure. */
+const send = (proxy: Host, method: string, count: number): Promise<string[]> =>
+  proxy
+    .node(
+      `for (let count = 0; count < ${count}; count++) {
+        const response = await fetch('http://127.0.0.1:8080/', { method: '${method}' })
+        console.log(response.ok ? await response.text() : String(response.status))
+      }`,
+    )
+    .succeeded()
+
+it.concurrent('nginx keeps a visitor on one server with ip_hash', async () => {
+  await using hosts = await startHosts({ upstream: 'ip_hash;' })
+  const servers = [...new Set(await send(hosts.proxy, 'GET', 10))]
+  expect(hosts.web.map(({ name }) => [name])).toContainEqual(servers)
+})
+
+it.concurrent('nginx sends a GET that times out to each server only once', async () => {
+  await using hosts = await startHosts({ location: 'proxy_read_timeout 2s;' })
+  for (const host of hosts.web) host.write('hang', '')
+  expect(await send(hosts.proxy, 'GET', 1)).toEqual(['504'])
+  await eventually(() => expect(hosts.web.map((host) => host.read('requests'))).toEqual(['GET\n', 'GET\n']))
+})
+
+it.concurrent('nginx avoids a service that hangs, although its agent is alive', async () => {
+  await using hosts = await startHosts({ location: 'proxy_read_timeout 2s;' })
+  const [healthy, hung] = hosts.web as [Host, Host]
+  hung.write('hang', '')
+  // nginx would repeat a GET at the other server, which hides the failure.
+  const failures = (await send(hosts.proxy, 'POST', 20)).filter((answer) => answer !== healthy.name)
+  // It tries the server again after 10 s, which can pass on a busy machine.
+  expect([['504'], ['504', '504']]).toContainEqual(failures)
+})

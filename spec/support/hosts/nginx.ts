@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { PATH } from './child'
+import { eventually } from './eventually'
+import type { Host } from './host'
+import { fromManual, replaced, withPathsOf } from './manual'
+
+export interface NginxSettings {
+  /** Directives for the `location`, besides those of the manual. */
+  location?: string
+  /** Directives for the `upstream` block that the program writes. */
+  upstream?: string
+}
+
+/**
+ * Starts the manual's program for nginx, waits until it has found these servers, and starts nginx on port 8080. All
+ * their files are in the host's folder.
+ */
+export async function startNginx(
+  host: Host,
+  servers: readonly Host[],
+  { location = '', upstream = '' }: NginxSettings = {},
+): Promise<void> {
+  const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((use) => `${use}_temp_path tmp;`)
+  const server = `server { listen 8080; location / { proxy_pass http://web; proxy_connect_timeout 1s; ${location} } }`
+  const config = host.write(
+    '/etc/nginx/nginx.conf',
+    `user root; pid nginx.pid; events {} http { access_log off; ${folders.join(' ')} include web.conf; ${server} }`,
+  )
+  const nginx = host.write(
+    'bin/nginx',
+    `#!/bin/sh\nPATH=${PATH} exec nginx -p ${host.folder} -c ${config} -e error.log "$@"\n`,
+  )
+  const program = replaced(fromManual('nginx.mjs'), 'upstream web {', `upstream web { ${upstream}`)
+  host.node(withPathsOf(host, program), { PATH: `${host.folder}/bin:${PATH}` })
+  await eventually(() => {
+    const list = host.read('/etc/nginx/web.conf')
+    for (const { urlHost } of servers) assert.ok(list.includes(`server ${urlHost}:8080`), list)
+  })
+  await host.run([nginx]).succeeded()
+}
