@@ -1,6 +1,9 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { type Child, PATH } from '../support/hosts/child'
 import { type Config, startCluster, untilFailed } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
 import { fromManual, replaced, runFromManual, withPathsOf } from '../support/hosts/manual'
 import type { Network } from '../support/hosts/network'
@@ -59,6 +62,37 @@ it.concurrent(
     expect(here.read('../changes')).toBe('up\n'.repeat(3) + 'down\nup\n'.repeat(3))
   },
 )
+
+/** It never ends its first response. */
+const STALLING_SERVICE = `
+  let count = 0
+  require('node:http')
+    .createServer((_, response) => (count++ === 0 ? response.write('x'.repeat(10_000)) : response.end()))
+    .listen(8080, () => console.log('listening'))`
+
+it.concurrent('a rolling restart goes on if a starting service stalls in its first response', async () => {
+  await using network = await startWebHosts(1, { hasService: true })
+  const host = network.host(1)
+  await host.run(['node', host.write('api.cjs', STALLING_SERVICE)]).printed('listening')
+  expect(await roll(host, 1).succeeded()).toEqual([`${host.name} restarted`])
+  expect(restartsOf(host)).toBe(1)
+})
+
+it.concurrent('deploy-handler.mjs retries a stalled response too, and then pauses as long', async () => {
+  const example = readFileSync(join(__dirname, '../../examples/deploy-handler.mjs'), 'utf8')
+  await using network = await startCluster(1, {
+    config: (host) => {
+      host.write('bin/sleep', '#!/bin/sh\necho "$1" >slept\n')
+      host.env['PATH'] = `${host.folder}/bin:${PATH}`
+      const uncommented = example.replace(/\/\/ (?=const |await )/g, '')
+      return { event_handlers: [`query:deploy=${host.write('deploy-handler.mjs', uncommented)}`] }
+    },
+  })
+  const host = network.host(1)
+  await host.run(['node', host.write('api.cjs', STALLING_SERVICE)]).printed('listening')
+  await runExample(host, 'rolling-deploy.ts', 'v2', '--wave=role=web').succeeded()
+  expect(fromManual('rolling-restart.mjs')).toContain(`pause = ${host.read('slept').trim()}_000`)
+})
 
 it.concurrent('a rolling restart stops at a service that never listens', async () => {
   await using network = await startWebHosts(2, { hasService: true })
