@@ -59,11 +59,13 @@ export interface RespondOptions<E> {
 }
 
 /**
- * Answers each query with what `project` returns, or with its first value if that is an Observable. A string or a
- * `Uint8Array` counts as one value, and a stream, such as a file or the body of `fetch`, is read to its end. For a
- * command, return the `stdout` of an awaited `execFile`, because a child's stream does not say whether it has failed.
- * Return `undefined` or an empty Observable to send no answer. Queries are answered concurrently, so a slow one does
- * not delay the others.
+ * Answers each query with what `project` returns. A string or a `Uint8Array` counts as one value, and a stream, such as
+ * a file or the body of `fetch`, is read to its end. For a command, return the `stdout` of an awaited `execFile`,
+ * because a child's stream does not say whether it has failed. Return `undefined` or an empty Observable to send no
+ * answer. Queries are answered concurrently, so a slow one does not delay the others.
+ *
+ * If you return an Observable, its first value is the answer, even `undefined`, and the rest is cancelled. To run
+ * several steps, end them with RxJS's `last()`.
  *
  * It passes on every event: a query once it has been answered or declined, and any other event at once. It has no
  * state, and completes after its source and the last answer. Unsubscribing also unsubscribes from whatever `project`

@@ -1,4 +1,4 @@
-import { merge, of } from 'rxjs'
+import { concat, defer, last, merge, of } from 'rxjs'
 import { ConnectionError, type Connection, type QueryEvent, type QueryResponse, respond } from 'serfx'
 import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
 import { listening, observe, type Recording } from '../support/observe/recording'
@@ -116,6 +116,20 @@ describe.each(agentKinds)('respond, on $kind', ({ start }) => {
     expect(late.error ?? workers.error).toBeUndefined()
     expect(await asked.answers.find('the answer')).toMatchObject({ text: 'me' })
     expect(asked.answers.values).toHaveLength(1)
+  })
+
+  it('cancels the steps after a command, unless they end with last()', async () => {
+    const install = jest.fn(() => Promise.resolve())
+    const steps$ = concat(answering.tags({ state: 'busy' }), defer(install), of('ok'))
+    using asked = await ask('deploy')
+
+    await valueOf(of(asked.query).pipe(respond(() => steps$)))
+    expect(install).not.toHaveBeenCalled()
+
+    await valueOf(of(asked.query).pipe(respond(() => steps$.pipe(last()))))
+    expect(install).toHaveBeenCalledTimes(1)
+    await asked.answers.find('the answer')
+    expect(asked.answers.values).toMatchObject([{ text: 'ok' }])
   })
 
   it('is lost with the connection that delivered the query', async () => {
