@@ -48,6 +48,11 @@ test('every fence is one that these specs understand', () => {
   expect(strangeFences(root)).toEqual([])
 })
 
+test('no program passes console.error as onError, which would print the payload', () => {
+  const printing = snippets(root).filter(({ code }) => /onError: console\./.test(code))
+  expect(printing.map(({ place }) => place)).toEqual([])
+})
+
 test('all programs have right types, as strict as their language allows', async () => {
   const options = {
     target: 'es2022',
