@@ -65,7 +65,7 @@ export function lostInFlight(command: string, onlyReads: boolean, error: Connect
 
 export function retriesFailed(addresses: string, maxRetries: number, cause: SerfError): SerfError {
   return cannotConnect(
-    `cannot connect to ${addresses} (${cause.code}): gave up after ${maxRetries} more attempts (the option maxRetries)`,
+    `cannot connect to ${addresses} (${cause.code}): gave up, because the option maxRetries is ${maxRetries}`,
     cause.code,
     addresses,
     cause,

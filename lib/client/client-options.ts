@@ -58,9 +58,9 @@ export interface ClientOptions extends ConnectionOptions {
   watchDrops?: boolean | undefined
   /**
    * Whether to retry if the first attempt to connect fails. Meanwhile, commands wait up to their `timeout`. Streams,
-   * monitors, memberships, `keepTags` and `self` wait without a time limit, until `maxRetries` more attempts have
-   * failed. It cannot be combined with `reconnect: false`. Default: false, so everything that is waiting fails with the
-   * first attempt.
+   * monitors, memberships, `keepTags` and `self` wait without a time limit, until the client has used up
+   * `maxRetries`. It cannot be combined with `reconnect: false`. Default: false, so everything that is waiting fails
+   * with the first attempt.
    */
   waitOnFirstConnect?: boolean | undefined
 }

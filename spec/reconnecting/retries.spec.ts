@@ -122,7 +122,7 @@ describe('the connection of a client', () => {
     expect(stream.error).toBeUndefined()
     const waiting = observe(client.event('x'))
     await clock.pass(400)
-    const message = expect.stringContaining('after 3 more attempts (the option maxRetries)')
+    const message = expect.stringContaining('gave up, because the option maxRetries is 3')
     for (const { error } of [stream, waiting])
       expect(error).toMatchObject({ name: 'ConnectionError', message })
     expect(status.values.slice(2)).toEqual(['ready', 'reconnecting', 'idle'])
