@@ -101,6 +101,17 @@ it('newest-build.mjs skips old and repeated events', async () => {
   expect(program.output.stdout).toBe('deploying build 7\ndeploying build 8\n')
 })
 
+it('gaps.mjs prints events, and reports a gap after a restart of the agent', async () => {
+  await using agent = await TestAgent.start()
+  await using program = start(agent, save('gaps.mjs'))
+  await agent.streaming('user')
+  agent.userEvent('deploy', 'v1', { coalesce: false })
+  await program.printed('deploy\n')
+  await agent.restart()
+  await until('it reports the gap', () => program.output.stderr.endsWith('\n'))
+  expect(program.output.stderr).toMatch(/^events may be missing before .*: reconnected\n$/)
+})
+
 it('typed.mjs tells the sender of a bad query what is wrong', async () => {
   await using agent = await TestAgent.start({ queryTimeout: 30_000 })
   await using program = start(agent, save('typed.mjs'))
