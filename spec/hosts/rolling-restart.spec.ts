@@ -5,7 +5,7 @@ import { type Config, startCluster, untilFailed } from '../support/hosts/cluster
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
-import { fromManual, replaced, runFromManual, withPathsOf } from '../support/hosts/manual'
+import { fromManual, replaced, runFromManual, withoutPause, withPathsOf } from '../support/hosts/manual'
 import type { Network } from '../support/hosts/network'
 
 jest.setTimeout(SPEC_TIMEOUT)
@@ -32,9 +32,7 @@ const restartsOf = (host: Host): number => host.read('restarts').split('restart 
 
 /** Leaves out the pause, which only a proxy needs. restart-behind-a-proxy.spec.ts keeps it. */
 const roll = (host: Host, nodes: number, edit = (code: string) => code): Child =>
-  runFromManual(host, 'rolling-restart.mjs', [String(nodes)], {
-    edit: (code) => edit(replaced(code, 'pause = 15_000', 'pause = 0')),
-  })
+  runFromManual(host, 'rolling-restart.mjs', [String(nodes)], { edit: (code) => edit(withoutPause(code)) })
 
 /** Leaves less time to wait for an answer that does not come. */
 const impatient = (code: string): string => replaced(code, '60_000', '8_000')

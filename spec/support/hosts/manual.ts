@@ -70,3 +70,6 @@ export function replaced(code: string, piece: string, replacement: string): stri
   if (!code.includes(piece)) throw new Error(`this program does not contain ${piece}:\n${code}`)
   return code.replace(piece, () => replacement)
 }
+
+/** Takes the pause after each node out of rolling-restart.mjs. */
+export const withoutPause = (code: string): string => replaced(code, 'pause = 15_000', 'pause = 0')
