@@ -27,7 +27,7 @@ export interface ParseOptions<M> {
   /**
    * Called for each skipped message, with a `SerfError` whose code is `INVALID_PAYLOAD`. To answer a bad query, return
    * a string, a `Uint8Array` or a promise of one. If the callback fails, you only get a warning. Default: a process
-   * warning, at most once a minute. In place of these warnings, a script fails if its own event is bad.
+   * warning, at most once a minute. With either warning, a script also fails if its own event is bad.
    */
   onError?: ((error: SerfError, message: M) => unknown) | undefined
 }

@@ -73,7 +73,7 @@ export interface RespondOptions<E> {
  *
  * Without `onError`, it fails if `project` fails or an answer cannot be sent, with a TypeError if the value is not a
  * payload. It does not fail if `close()` interrupts an answer, if another program on the node has answered first, or if
- * the agent only cannot send a relayed copy.
+ * only a relayed copy of the answer fails.
  * @throws TypeError if `project` is not a function, or for an unknown option.
  * @example
  * events$.pipe(ofQuery('upcase'), respond((event) => event.text.toUpperCase())).subscribe()
