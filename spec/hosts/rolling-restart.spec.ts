@@ -61,11 +61,11 @@ it.concurrent(
   },
 )
 
-/** It never ends its first response. */
+/** It never ends its first response. The others are larger than the `maxBuffer` of `execFile`. */
 const STALLING_SERVICE = `
   let count = 0
   require('node:http')
-    .createServer((_, response) => (count++ === 0 ? response.write('x'.repeat(10_000)) : response.end()))
+    .createServer((_, response) => response[count++ === 0 ? 'write' : 'end']('x'.repeat(2_000_000)))
     .listen(8080, () => console.log('listening'))`
 
 it.concurrent('a rolling restart goes on if a starting service stalls in its first response', async () => {
