@@ -65,7 +65,7 @@ export interface RespondOptions<E> {
  * answer. Queries are answered concurrently, so a slow one does not delay the others.
  *
  * If you return an Observable, its first value is the answer, even `undefined`, and the rest is cancelled. To run
- * several steps, end them with RxJS's `last()`.
+ * several steps, end with the answer, and add RxJS's `last()`.
  *
  * It passes on every event: a query once it has been answered or declined, and any other event at once. It has no
  * state, and completes after its source and the last answer. Unsubscribing also unsubscribes from whatever `project`
