@@ -16,6 +16,7 @@ const MARKS = {
   'peers.mjs': '// peers.mjs',
   'pausable.mjs': '// pausable.mjs',
   'log.mjs': '// log.mjs',
+  'disk.mjs': '// disk.mjs',
   'graceful-shutdown.mjs': '// graceful-shutdown.mjs',
   'wait-for-members.mjs': '// wait-for-members.mjs',
   'retry-join.mjs': '// retry-join.mjs',
