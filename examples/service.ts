@@ -12,7 +12,7 @@
 // It streams the query `tasks`, so the agent must have no script that gets it, such as one for all events: see
 // "Scripts and streams" in docs/streams.md.
 import { createClient } from 'serfx'
-import { Subject } from 'rxjs'
+import { finalize, Subject } from 'rxjs'
 import { runService } from './service/run-service'
 import { printError } from './terminal/print-error'
 import { printable } from './terminal/printable'
@@ -23,7 +23,9 @@ else {
   const stop$ = new Subject<void>()
   // npm can send a signal twice. With `once`, the second one would end the process before it has removed its tag.
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stop$.next())
-  runService(createClient(), { role: 'worker', tasks, stop$ }).subscribe({
+  const own$ = runService(createClient(), { role: 'worker', tasks, stop$ })
+  // Under pm2, the channel to the parent process would keep this one alive.
+  own$.pipe(finalize(() => process.channel?.unref())).subscribe({
     next: (own) => console.log(`tasks of this node: ${own.map(printable).join(', ') || 'none'}`),
     complete: () => console.log('stopped'),
     error: printError,

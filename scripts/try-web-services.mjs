@@ -1,12 +1,13 @@
 // Runs the programs of docs/web-services.md with the newest versions of their frameworks. For each it opens the page of
 // members, lets a member fail, and ends the service while the page is open and a request is under way. That request
-// then sends an event, and must get 200. It takes some minutes, and needs npm.
+// then sends an event, and must get 200. Each service is ended with SIGTERM and with SIGINT, and then as under pm2. It
+// takes some minutes, and needs npm.
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
+import { constants, tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -23,6 +24,13 @@ import { TestAgent } from 'serfx/testing'
  * @property {string[]} start The arguments of `node` that start it.
  */
 
+/**
+ * @typedef {object} Stop
+ * @property {string} title
+ * @property {'SIGTERM' | 'SIGINT'} signal
+ * @property {string[]} [parent] A program that starts the service, and passes the signal on.
+ */
+
 const run = promisify(execFile)
 const root = resolve(import.meta.dirname, '..')
 const work = mkdtempSync(join(tmpdir(), 'serfx-web-'))
@@ -36,9 +44,16 @@ const programs = Array.from(
 /** How long a service may take to end, in ms. Docker kills it after this time. */
 const TIME_TO_END = 10_000
 
+/** @type {Stop[]} */
+const STOPS = [
+  { title: 'SIGTERM', signal: 'SIGTERM' },
+  { title: 'SIGINT', signal: 'SIGINT' },
+  { title: 'SIGINT as a worker', signal: 'SIGINT', parent: [join(root, 'spec/support/run/as-worker.mjs')] },
+]
+
 /** The work of `/slow`. Its second event comes well after the service has begun to shut down. */
 const SLOW = `async function slow(client) {
-  const signal = new Promise((resolve) => process.once('SIGTERM', resolve))
+  const signal = new Promise((resolve) => process.once('SIGTERM', resolve).once('SIGINT', resolve))
   await client.event('begun').forEach(() => undefined)
   await signal
   await new Promise((resolve) => setTimeout(resolve, 500))
@@ -156,15 +171,15 @@ async function openPage(url) {
 }
 
 /**
- * @param {string} name
+ * @param {string} folder
  * @param {Framework} framework
+ * @param {Stop} stop
  */
-async function tryOut(name, framework) {
-  const folder = await createProject(name, framework)
+async function tryOut(folder, { start }, { signal, parent = [] }) {
   const agent = await TestAgent.start({ name: 'web-1', members: [{ name: 'web-2' }] })
   const port = await freePort()
   const address = { PORT: String(port), SERF_RPC_ADDR: `${agent.host}:${agent.port}`, SERF_RPC_AUTH: '' }
-  const service = spawn(process.execPath, framework.start, {
+  const service = spawn(process.execPath, [...parent, ...start], {
     cwd: folder,
     env: { ...process.env, ...address, HOST: '127.0.0.1' },
     stdio: ['ignore', 'ignore', 'inherit'],
@@ -183,14 +198,15 @@ async function tryOut(name, framework) {
       if (!text.includes('"failed"')) agent.fail('web-2')
       else {
         stoppedAt = Date.now()
-        service.kill('SIGTERM')
+        service.kill(signal)
       }
     }
     assert.ok(stoppedAt > 0, 'the page ended before it showed the failure')
     assert.equal(await slow, 200, `the request under way got ${await slow}`)
-    const [status, signal] = await ended
+    const [status, endedBy] = await ended
     // NestJS and Next.js report the signal that has stopped them.
-    assert.ok([0, 143, 'SIGTERM'].includes(status ?? signal), `it ended with ${status ?? signal}`)
+    const clean = [0, 128 + constants.signals[signal], signal]
+    assert.ok(clean.includes(status ?? endedBy), `it ended with ${status ?? endedBy}`)
     assert.ok(Date.now() - stoppedAt < TIME_TO_END, `it took ${Date.now() - stoppedAt} ms to end`)
   } finally {
     service.kill('SIGKILL')
@@ -200,12 +216,15 @@ async function tryOut(name, framework) {
 
 try {
   for (const [name, framework] of Object.entries(FRAMEWORKS)) {
-    try {
-      await tryOut(name, framework)
-      console.log(`ok      ${name}`)
-    } catch (error) {
-      console.log(`FAILED  ${name}: ${String(error)}`)
-      process.exitCode = 1
+    const project = createProject(name, framework)
+    for (const stop of STOPS) {
+      try {
+        await tryOut(await project, framework, stop)
+        console.log(`ok      ${name}, ${stop.title}`)
+      } catch (error) {
+        console.log(`FAILED  ${name}, ${stop.title}: ${String(error)}`)
+        process.exitCode = 1
+      }
     }
   }
 } finally {

@@ -3,10 +3,14 @@ import { join } from 'node:path'
 import type { Child } from './child'
 import type { Host } from './host'
 
-/** Starts a program of examples/ on a host. It is compiled first, because tsx takes longer to start. */
-export function runExample(host: Host, file: string, ...args: string[]): Child {
+/** Compiles a program of examples/ into a file on a host, and returns its path. tsx would take longer to start. */
+export function compileExample(host: Host, file: string): string {
   const outfile = join(host.folder, `${file}.cjs`)
   const entryPoints = [join(__dirname, '../../../examples', file)]
   buildSync({ entryPoints, outfile, bundle: true, platform: 'node', external: ['serfx', 'rxjs'] })
-  return host.run([process.execPath, outfile, ...args])
+  return outfile
 }
+
+/** Starts a program of examples/ on a host. */
+export const runExample = (host: Host, file: string, ...args: string[]): Child =>
+  host.run([process.execPath, compileExample(host, file), ...args])

@@ -1,0 +1,129 @@
+import { join } from 'node:path'
+import type { Child } from '../support/hosts/child'
+import { serfMembers, startCluster } from '../support/hosts/cluster'
+import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { compileExample } from '../support/hosts/example'
+import type { Host } from '../support/hosts/host'
+import { fromManual, replaced } from '../support/hosts/manual'
+
+jest.setTimeout(SPEC_TIMEOUT)
+
+const AS_WORKER = join(__dirname, '../support/run/as-worker.mjs')
+const runAsWorker = (host: Host, ...words: string[]): Child =>
+  host.run([process.execPath, AS_WORKER, ...words])
+
+const tagsOf = async (host: Host) => (await serfMembers(host))[0]?.tags
+
+const get = (host: Host, path: string): Child =>
+  host.node(`
+    const { body } = await fetch('http://127.0.0.1:8080${path}')
+    for await (const bytes of body) process.stdout.write(bytes)`)
+
+it.concurrent(
+  'as a worker, graceful-shutdown.mjs serves during its pause, and then ends by itself',
+  async () => {
+    await using network = await startCluster(1, { config: () => ({ tags: {} }) })
+    const host = network.host(1)
+    const service = runAsWorker(host, host.write('service.mjs', fromManual('graceful-shutdown.mjs')))
+    await eventually(async () => expect(await tagsOf(host)).toEqual({ role: 'web', port: '8080' }))
+    service.signal('SIGINT')
+    await eventually(async () => expect(await tagsOf(host)).toEqual({}))
+    expect(await get(host, '/').succeeded()).toEqual(['hello'])
+    await service.succeeded()
+  },
+)
+
+it.concurrent('as a worker, service.ts removes its tag, and ends by itself', async () => {
+  await using network = await startCluster(1, { config: () => ({ tags: {} }) })
+  const host = network.host(1)
+  const service = runAsWorker(host, compileExample(host, 'service.ts'), 'mails')
+  await service.printed('tasks of this node: mails')
+  service.signal('SIGINT')
+  expect((await service.succeeded()).at(-1)).toBe('stopped')
+  expect(await tagsOf(host)).toEqual({})
+})
+
+/** Answers the query `slow` once the client drains. */
+const SLOW_QUERY = `
+  import { map } from 'rxjs'
+  import { respond } from 'serfx'
+  function answer() {
+    console.log('under way')
+    return client.draining$.pipe(map(() => 'done'))
+  }
+  client.stream('query:slow').pipe(respond(answer)).subscribe()
+  client.self().subscribe(() => console.log('ready'))`
+
+/** What the manual's program needs of Express, which only scripts/try-web-services.mjs installs. */
+const EXPRESS = `
+  import { createServer } from 'node:http'
+  const routes = {}
+  const server = createServer((request, response) => routes[request.url](request, response))
+  export default () => ({ get: (path, route) => (routes[path] = route), listen: (...args) => server.listen(...args) })`
+
+/** Answers the request `/slow` once the server has stopped listening, and after it has sent an event. */
+const SLOW_REQUEST = `
+  app.get('/slow', async (request, response) => {
+    console.log('under way')
+    while (server.listening) await new Promise((resolve) => setTimeout(resolve, 10))
+    client.event('order').subscribe(() => response.end('done\\n'))
+  })
+  server.on('listening', () => console.log('ready'))`
+
+/** Each saves a program that prints `ready`, and returns its path. The argument is more code for its end. */
+const saveDraining = (host: Host, more = ''): string =>
+  host.write('main.mjs', `${fromManual('drain.mjs')}${SLOW_QUERY}\n${more}`)
+
+function saveExpress(host: Host, more = ''): string {
+  host.write('package.json', '{ "type": "module" }')
+  host.write('serf.js', fromManual('serf.js'))
+  host.write('express.js', EXPRESS)
+  const main = replaced(fromManual('express.mjs'), "'express'", "'./express.js'")
+  return host.write('main.mjs', `${main}${SLOW_REQUEST}\n${more}`)
+}
+
+describe.each(['SIGINT', 'SIGTERM'] as const)('as a worker that gets %s,', (signal) => {
+  it.concurrent('the short form with drain answers its last query, and ends by itself', async () => {
+    await using network = await startCluster(1)
+    const host = network.host(1)
+    const service = runAsWorker(host, saveDraining(host))
+    await service.printed('ready')
+    const asker = host.node(`
+      import { createClient } from 'serfx'
+      createClient().ask('${host.name}', 'slow', '', { timeout: 30_000 }).subscribe(({ text }) => console.log(text))`)
+    await service.printed('under way')
+    service.signal(signal)
+    await service.succeeded()
+    expect(await asker.succeeded()).toEqual(['done'])
+  })
+
+  it.concurrent('the Express service finishes its responses, and ends by itself', async () => {
+    await using network = await startCluster(1)
+    const host = network.host(1)
+    const service = runAsWorker(host, saveExpress(host))
+    await service.printed('ready')
+    const [page, request] = [get(host, '/members'), get(host, '/slow')]
+    await page.printed(host.name)
+    await service.printed('under way')
+    service.signal(signal)
+    expect(await request.succeeded()).toEqual(['done'])
+    await page.succeeded()
+    await service.succeeded()
+  })
+})
+
+it.concurrent.each([
+  ['the short form with drain', saveDraining],
+  ['the Express service', saveExpress],
+])('a second Ctrl-C ends %s, if a timer keeps it alive', async (_, save) => {
+  await using network = await startCluster(1)
+  const host = network.host(1)
+  const timer =
+    "setInterval(() => undefined, 1_000); client.draining$.subscribe(() => console.log('draining'))"
+  const service = host.run([process.execPath, save(host, timer)])
+  await service.printed('ready')
+  service.signal('SIGINT')
+  await service.printed('draining')
+  service.signal('SIGINT')
+  expect(await service.ended()).toBe('SIGINT')
+})
