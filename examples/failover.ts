@@ -1,11 +1,11 @@
-// Receives user events through one of several agents. If that agent dies, the client connects to the next one.
+// Receives the event `deploy` through one of several agents. If that agent dies, the client connects to the next one.
 //
 //   npx tsx examples/failover.ts 10.0.0.1:7373 10.0.0.2:7373 10.0.0.3:7373
 //
-// Stop the agent whose name it prints, and send an event through another one: the program still receives it. Without
-// addresses it uses $SERF_RPC_ADDR.
+// Stop the agent whose name it prints, and run `serf event deploy v1` beside another one: the program still receives
+// it. Without addresses it uses $SERF_RPC_ADDR.
 //
-// It streams all user events, so the agents must have no script for one: see "Scripts and streams" in docs/streams.md.
+// The agents must have no script that gets this event: see "Scripts and streams" in docs/streams.md.
 import { createClient } from 'serfx'
 import { catchError, EMPTY, filter, switchMap } from 'rxjs'
 import { printError } from './terminal/print-error'
@@ -33,7 +33,7 @@ status$
 gaps$.subscribe(({ reason }) => console.log(`events may be missing: ${reason}`))
 
 // The subscription lasts when agents die. It errors only if no agent can be reached at the start.
-stream('user').subscribe({
+stream('user:deploy').subscribe({
   next: ({ name, text }) => console.log(`event ${printable(name)}: ${printable(text)}`),
   error: printError,
 })

@@ -104,9 +104,8 @@ it('newest-build.mjs skips old and repeated events', async () => {
 it('gaps.mjs prints events, and reports a gap after a restart of the agent', async () => {
   await using agent = await TestAgent.start()
   await using program = start(agent, save('gaps.mjs'))
-  await agent.streaming('user')
-  agent.userEvent('deploy', 'v1', { coalesce: false })
-  await program.printed('deploy\n')
+  await deploy(agent, 'v1')
+  await program.printed('v1\n')
   await agent.restart()
   await until('it reports the gap', () => program.output.stderr.endsWith('\n'))
   expect(program.output.stderr).toMatch(/^events may be missing before .*: reconnected\n$/)

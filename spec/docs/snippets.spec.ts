@@ -1,7 +1,7 @@
 import '../support/run/built'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { TestAgent } from 'serfx/testing'
@@ -51,6 +51,14 @@ test('every fence is one that these specs understand', () => {
 test('no program passes console.error as onError, which would print the payload', () => {
   const printing = snippets(root).filter(({ code }) => /onError: console\./.test(code))
   expect(printing.map(({ place }) => place)).toEqual([])
+})
+
+test('no program streams all user events or queries, which can crash an agent that has a script', () => {
+  const WIDE = /\bstream\((?:'(?:user|query|\*)')?\)/
+  const wide = snippets(root).filter(({ code }) => WIDE.test(code))
+  expect(wide.map(({ place }) => place)).toEqual([])
+  // Beginners also copy from the table on this page.
+  expect(readFileSync(join(root, 'docs/getting-started.md'), 'utf8')).not.toMatch(WIDE)
 })
 
 test('all programs have right types, as strict as their language allows', async () => {

@@ -17,6 +17,7 @@ const MARKS = {
   'pausable.mjs': '// pausable.mjs',
   'log.mjs': '// log.mjs',
   'disk.mjs': '// disk.mjs',
+  'gaps.mjs': '// gaps.mjs',
   'drain.mjs': '.subscribe(() => process.channel',
   'serf.js': '// serf.js',
   'express.mjs': "from 'express'",
