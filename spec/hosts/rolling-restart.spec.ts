@@ -2,11 +2,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Child, PATH } from '../support/hosts/child'
 import { type Config, startCluster, untilFailed } from '../support/hosts/cluster'
-import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { DEADLINE, eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
 import { fromManual, replaced, runFromManual, withoutPause, withPathsOf } from '../support/hosts/manual'
 import type { Network } from '../support/hosts/network'
+import { until } from '../support/time/until'
 
 jest.setTimeout(SPEC_TIMEOUT)
 
@@ -33,6 +34,8 @@ const restartsOf = (host: Host): number => host.read('restarts').split('restart 
 /** Leaves out the pause, which only a proxy needs. restart-behind-a-proxy.spec.ts keeps it. */
 const roll = (host: Host, nodes: number, edit = (code: string) => code): Child =>
   runFromManual(host, 'rolling-restart.mjs', [String(nodes)], { edit: (code) => edit(withoutPause(code)) })
+
+const linesAbout = ({ name }: Host): string[] => [`${name} is restarting`, `${name} restarted`]
 
 /** Leaves less time to wait for an answer that does not come. */
 const impatient = (code: string): string => replaced(code, '60_000', '8_000')
@@ -72,7 +75,7 @@ it.concurrent('a rolling restart goes on if a starting service stalls in its fir
   await using network = await startWebHosts(1, { hasService: true })
   const host = network.host(1)
   await host.run(['node', host.write('api.cjs', STALLING_SERVICE)]).printed('listening')
-  expect(await roll(host, 1).succeeded()).toEqual([`${host.name} restarted`])
+  expect(await roll(host, 1).succeeded()).toEqual(linesAbout(host))
   expect(restartsOf(host)).toBe(1)
 })
 
@@ -106,7 +109,7 @@ it.concurrent('a rolling restart stops at a service that never listens', async (
 it.concurrent('a rolling restart reaches every node although 5 % of all packets are lost', async () => {
   await using network = await startWebHosts(10)
   await network.losePackets(5)
-  const restarted = network.hosts.map(({ name }) => `${name} restarted`)
+  const restarted = network.hosts.flatMap(linesAbout)
   for (const host of network.hosts.slice(0, 3))
     expect((await roll(host, 10, impatient).succeeded()).sort()).toEqual(restarted)
   expect(network.hosts.filter((host) => restartsOf(host) < 3)).toEqual([])
@@ -146,10 +149,25 @@ it.concurrent(
     expect(network.hosts.map(restartsOf).sort()).toEqual([0, 1])
     const failed = network.hosts.find((host) => restartsOf(host) === 1)
     expect(failed?.read('/var/log/restart.log')).toBe('Job for api.service failed.\n')
+    expect(failing.lines).toEqual([`${String(failed?.name)} is restarting`])
 
     const nobody = roll(here, 2, (code) => replaced(code, "role: 'web'", "role: 'wbe'"))
     expect(await nobody.ended()).toBe(1)
     expect(nobody.stderr).toContain('0 alive')
+  },
+)
+
+it.concurrent(
+  'after Ctrl-C, the last line of a rolling restart names the node that may be down',
+  async () => {
+    await using network = await startWebHosts(3)
+    // The first restart in the cluster succeeds, and the second hangs.
+    for (const host of network.hosts) setSystemctl(host, `mkdir ../first || { ${NOTE_RESTART}; sleep 1000; }`)
+    const program = roll(network.host(1), 3)
+    const down = await until('a restart hangs', () => network.hosts.find(restartsOf), DEADLINE)
+    program.signal('SIGINT')
+    await program.ended()
+    expect(program.lines.slice(2)).toEqual([`${down.name} is restarting`])
   },
 )
 
