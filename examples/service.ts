@@ -24,7 +24,7 @@ else {
   // npm can send a signal twice. With `once`, the second one would end the process before it has removed its tag.
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stop$.next())
   const own$ = runService(createClient(), { role: 'worker', tasks, stop$ })
-  // Under pm2, the channel to the parent process would keep this one alive.
+  // Under `pm2 start -i`, the channel to the parent process would keep this one alive.
   own$.pipe(finalize(() => process.channel?.unref())).subscribe({
     next: (own) => console.log(`tasks of this node: ${own.map(printable).join(', ') || 'none'}`),
     complete: () => console.log('stopped'),
