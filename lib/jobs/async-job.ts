@@ -24,7 +24,7 @@ const WATCH_INTERVAL = 200
  * work as a job, and later queries can check on it. All that is known about a job is in its state file, so any process
  * that makes an `AsyncJob` with the same `state` controls the same job.
  *
- * Jobs work on Linux. They are not tested on macOS, and do not work on Windows. Every method but
+ * Jobs work on Linux and macOS, but [not on Windows](../../docs/install.md#windows-and-macos). Every method but
  * {@link AsyncJob.watch} is synchronous, so that a handler can answer with its result.
  * @throws TypeError for an unknown option or a wrong type; RangeError for a name that is too long, or a time that is
  *   out of range.
@@ -47,7 +47,7 @@ export class AsyncJob {
    * says whether it is running, or why it could not be started.
    *
    * Returns `failed` if there is already a state file: reap the last job first. It also returns `failed` if the system
-   * cannot start another process. The state then has the `error`.
+   * cannot start another process, or on macOS if it cannot start `ps`. The state then has the `error`.
    * @throws SerfError `UNSUPPORTED_PLATFORM` on Windows, or with the system's code (`ENOENT`, `ENOTDIR`, `EACCES`,
    *   `ENOSPC`, ...) if the state file cannot be created, usually because its folder does not exist.
    */

@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
+import { codeOf, messageOf } from '../support/system-error'
 import type { JobState } from './job-state'
 import { INPUT_PREFIX } from './supervisor-input'
 
@@ -13,13 +14,38 @@ export interface Process {
   start: string
 }
 
-export function findProcess(pid: number): Process | undefined {
+/** @throws Error if `ps` cannot be started. */
+function findProcess(pid: number): Process | undefined {
   if (!isOrdinaryPid(pid)) return undefined
   return process.platform === 'linux' ? readProc(pid) : ps('-p', String(pid))[0]
 }
 
+/** Compares the start time too, because a later process may have the same pid. Ruby's serfx writes no start time. */
+export function isAlive(pid = 0, start?: string): boolean {
+  try {
+    const found = findProcess(pid)
+    return found !== undefined && (start === undefined || found.start === start)
+  } catch {
+    // Without `ps`, the pid has to do. Otherwise a running job would look `lost`, and could be reaped.
+    return isInUse(pid)
+  }
+}
+
+function isInUse(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch (error) {
+    return codeOf(error) === 'EPERM'
+  }
+}
+
 /** Node's permission model can deny access to /proc. Every job that runs then looks `lost`. */
-export const canSeeProcesses = (): boolean => findProcess(process.pid) !== undefined
+export const canSeeProcesses = (): boolean => isAlive(process.pid)
+
+/** Throws if this system needs `ps` and cannot start it. A supervisor could not stop its job then. */
+export function checkPs(): void {
+  findProcess(process.pid)
+}
 
 /**
  * The `identity` of a state file, `SUPERVISOR/COMMAND/STARTED`: the start times of the two processes, and the job's
@@ -76,15 +102,20 @@ export function bootId(): string {
   try {
     return process.platform === 'linux'
       ? readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
-      : execFileSync('sysctl', ['-n', 'kern.bootsessionuuid'], { encoding: 'latin1' }).trim()
+      : execFileSync('sysctl', ['-n', 'kern.bootsessionuuid'], { encoding: 'latin1', stdio: 'pipe' }).trim()
   } catch {
     return 'unknown'
   }
 }
 
 function allProcesses(): Process[] {
-  if (process.platform !== 'linux') return ps('-A')
-  return readdirSync('/proc').flatMap((name) => readProc(Number(name)) ?? [])
+  if (process.platform === 'linux')
+    return readdirSync('/proc').flatMap((name) => readProc(Number(name)) ?? [])
+  try {
+    return ps('-A')
+  } catch {
+    return [] // Nothing is signalled, because the pids of a job may belong to other processes by now.
+  }
 }
 
 function readProc(pid: number): Process | undefined {
@@ -111,7 +142,11 @@ function readProc(pid: number): Process | undefined {
 function ps(...selection: string[]): Process[] {
   const columns = ['pid=', 'ppid=', 'pgid=', 'state=', 'lstart='].flatMap((column) => ['-o', column])
   const env = { ...process.env, LC_ALL: 'C', TZ: 'UTC0' }
-  const { stdout } = spawnSync('ps', [...selection, ...columns], { env, encoding: 'latin1' })
+  const { stdout, error } = spawnSync('ps', [...selection, ...columns], { env, encoding: 'latin1' })
+  if (error !== undefined) {
+    const advice = 'check the PATH, and that no sandbox forbids it'
+    throw new Error(`a job needs ps, which could not be started (${messageOf(error)}): ${advice}`)
+  }
   return stdout.split('\n').flatMap((line) => {
     const [pid, parent, group, state, ...start] = line.trim().split(/\s+/)
     if (state === undefined || state.startsWith('Z')) return []

@@ -1,6 +1,6 @@
 import { uptime } from 'node:os'
 import { hasEnded, type JobState } from './job-state'
-import { bootId, findProcess } from './processes'
+import { bootId, isAlive } from './processes'
 import { readRecord, type JobRecord } from './state-file'
 
 /** Reads a state file. Never throws. A job that should run is `lost` if its supervisor and its command have ended. */
@@ -44,10 +44,4 @@ export function isSupervised({ state, identity }: JobRecord): boolean {
 function isCommandAlive({ state, identity }: JobRecord): boolean {
   const [, commandStart] = identity?.split('/') ?? []
   return isAlive(state.pid, commandStart)
-}
-
-/** Compares the start time too, because a later process may have the same pid. Ruby's serfx writes no start time. */
-function isAlive(pid = 0, start?: string): boolean {
-  const found = findProcess(pid)
-  return found !== undefined && (start === undefined || found.start === start)
 }

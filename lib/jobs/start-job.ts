@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process'
 import { existsSync, statSync } from 'node:fs'
 import type { Job } from './job-options'
 import type { JobState } from './job-state'
-import { bootId, startTimesOf } from './processes'
+import { bootId, checkPs, startTimesOf } from './processes'
 import { spawnSupervisor } from './spawn-supervisor'
 import { createStateFile, epochSeconds, shortMessageOf } from './state-file'
 
@@ -41,6 +41,7 @@ export function startJob(job: Job): boolean {
 
 function startSupervisor(job: Job, id: string): { supervisor?: ChildProcess; error?: string } {
   try {
+    checkPs()
     return { supervisor: spawnSupervisor(job, id) }
   } catch (error) {
     return { error: shortMessageOf(error) }
