@@ -12,8 +12,10 @@ import { isEventFilter } from '../cluster/events'
 import { type CapturedAnswer, contentOf } from '../cluster/pending-query'
 import { DEFAULTS as AGENT_DEFAULTS } from '../options'
 import { responseSize } from '../sizes'
-import { runInShell, type ShellOutcome } from './run-in-shell'
+import { runInCmd } from './run-in-cmd'
+import { runInShell } from './run-in-shell'
 import { agentVariables, type HandlerEvent, scriptInput } from './script-input'
+import type { ShellOutcome } from './shell-run'
 
 /** Describes the agent that {@link runHandler} stands in for. */
 export interface HandlerSettings {
@@ -69,8 +71,9 @@ const EXPLANATION_LINES = 40
 
 /**
  * Runs a handler script in any language as an agent would, and resolves when it has ended. It also resolves if the
- * script fails. If this process ends first, the script is killed. It needs `/bin/sh`, so it does not work on Windows.
- * @param command A shell command as in `event_handlers`, but without the filter: `./upcase.mjs`, `python3 load.py`.
+ * script fails. If this process ends first, the script is killed, except on Windows.
+ * @param command A shell command as in `event_handlers`, but without the filter: `./upcase.mjs`, `python3 load.py`. It
+ *   runs under `/bin/sh -c`, or on Windows under `cmd /C`, where you must write `node upcase.mjs`.
  * @throws TypeError or RangeError (as a rejection) for a wrong argument.
  * @example
  * const { answer } = await runHandler('./upcase.mjs', { type: 'query', name: 'upcase', payload: 'foo' })
@@ -85,7 +88,8 @@ export async function runHandler(
   const { name, tags, env, cwd, timeout, sizeLimit } = resolveSettings(settings)
   const { variables, stdin, queryTime } = scriptInput(event)
   const allVariables = { ...inheritedVariables(), ...env, ...agentVariables(name, tags), ...variables }
-  const outcome = await runInShell({ command, stdin, env: allVariables, cwd, timeout })
+  const run = process.platform === 'win32' ? runInCmd : runInShell
+  const outcome = await run({ command, stdin, env: allVariables, cwd, timeout })
 
   const payload = outcome.output.subarray(-KEPT_BYTES)
   const size = queryTime === undefined ? undefined : responseSize(queryTime, name, payload)
@@ -107,7 +111,7 @@ function resolveSettings(settings: HandlerSettings) {
   const { name, tags, queryResponseSizeLimit } = AGENT_DEFAULTS
   const defaults = { name, tags, env: {}, cwd: process.cwd(), queryResponseSizeLimit, timeout: 10_000 }
   const given = withDefaults(settings, defaults, 'the settings of runHandler')
-  // For a missing folder, `spawn` would say that there is no /bin/sh.
+  // For a missing folder, `spawn` would say that there is no shell.
   if (!statSync(given.cwd, { throwIfNoEntry: false })?.isDirectory()) {
     throw new RangeError(`cwd must be a folder that exists, not ${shown(given.cwd)}`)
   }

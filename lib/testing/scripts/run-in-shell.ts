@@ -1,10 +1,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { realTimeout } from '../real-timeout'
+import { collectOutput, type ShellOutcome, type ShellRun } from './shell-run'
 import { startWatchdog } from './watchdog'
-
-/** Far more than the 8 KiB that an agent keeps, but a script that prints without an end cannot fill the memory. */
-const MAX_OUTPUT_BYTES = 1024 * 1024
 
 /**
  * An agent gives a script one pipe for stdin, and one for both stdout and stderr. Node would give it sockets, and then
@@ -12,27 +10,15 @@ const MAX_OUTPUT_BYTES = 1024 * 1024
  * stderr. Like an agent, it also waits for background processes that keep the output open.
  *
  * The shell first waits for an empty line, so that the script never runs without its watchdog.
+ *
+ * The redirections have an `exec` of their own because of bash 3.2, the `sh` of macOS. With `exec COMMAND 3>&-`, it
+ * keeps a copy of the descriptor, which a background process would inherit and hold open.
  */
 const WITH_PIPES = `exec 3>&2 2>/dev/null
 (read -r line) || exit
-command -p cat | { (exec /bin/sh -c "$1" 2>&1 3>&-); echo $? >&3; } | command -p cat`
+command -p cat | { (exec 2>&1 3>&-; exec /bin/sh -c "$1"); echo $? >&3; } | command -p cat`
 
-export interface ShellRun {
-  command: string
-  stdin: Buffer
-  env: NodeJS.ProcessEnv
-  cwd: string
-  timeout: number
-}
-
-export interface ShellOutcome {
-  output: Buffer
-  /** `undefined` if the command was killed before it had ended. */
-  exitStatus: number | undefined
-  timedOut: boolean
-}
-
-/** Runs a command as an agent does. Kills it and its processes after `timeout` ms, or if this process ends first. */
+/** Runs a command as an agent does on Unix. Kills its processes after `timeout` ms, or if this process ends first. */
 export async function runInShell({ command, stdin, env, cwd, timeout }: ShellRun): Promise<ShellOutcome> {
   // `detached` gives the processes a session and a group of their own, which both have the shell's pid as their id.
   const shell = spawn('/bin/sh', ['-c', WITH_PIPES, 'sh', command], { env, cwd, detached: true })
@@ -42,13 +28,9 @@ export async function runInShell({ command, stdin, env, cwd, timeout }: ShellRun
     shell.kill('SIGKILL')
     throw error
   })
-  let output = Buffer.alloc(0)
+  const output = collectOutput(shell.stdout)
   let status = ''
   let timedOut = false
-  shell.stdout.on(
-    'data',
-    (chunk: Buffer) => (output = Buffer.concat([output, chunk]).subarray(-MAX_OUTPUT_BYTES)),
-  )
   shell.stderr.on('data', (chunk: Buffer) => (status += String(chunk)))
   shell.stdin.on('error', () => undefined) // A script does not have to read its stdin.
   shell.stdin.write('\n')
@@ -56,11 +38,19 @@ export async function runInShell({ command, stdin, env, cwd, timeout }: ShellRun
   const cancel = realTimeout(timeout, () => {
     if (shell.exitCode !== null || shell.signalCode !== null) return
     timedOut = true
-    process.kill(-pid, 'SIGKILL')
+    killGroup(pid)
   })
   await once(shell, 'close').finally(() => {
     cancel()
     return timedOut ? watchdog.killSession() : watchdog.cancel()
   })
-  return { output, exitStatus: status === '' ? undefined : Number(status), timedOut }
+  return { output: output(), exitStatus: status === '' ? undefined : Number(status), timedOut }
+}
+
+function killGroup(group: number): void {
+  try {
+    process.kill(-group, 'SIGKILL')
+  } catch {
+    // Its processes have just ended. macOS answers EPERM for a group of zombies.
+  }
 }
