@@ -24,7 +24,9 @@ let interrupted = false
 async function demo(): Promise<void> {
   const starting = startAgents()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    process.once(signal, () => {
+    // Not `once`: Ctrl-C under npm sends the signal twice.
+    process.on(signal, () => {
+      if (interrupted) return
       interrupted = true
       void starting
         .then(({ stop }) => stop())
