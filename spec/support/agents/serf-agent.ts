@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { spawn, type ChildProcess } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -6,6 +7,7 @@ import { exactBytes } from '../../../lib/support/exact-text'
 import { freePort } from './free-port'
 import { opened } from './opened'
 import { stopProcess } from '../run/processes'
+import { block } from '../time/blocked'
 import { until } from '../time/until'
 
 export interface SerfAgentOptions {
@@ -20,10 +22,15 @@ export interface SerfAgentOptions {
   config?: Record<string, unknown>
   /** More variables for the environment of the agent, which its handlers inherit. */
   env?: Record<string, string>
+  /** The working directory of the agent and its handlers. Default: that of this process. */
+  cwd?: string
   /** The ports to listen on, for an agent that takes the place of another. Default: free ports. */
   port?: number
   bindPort?: number
 }
+
+/** How Unix and Windows say that a port is taken. */
+const IN_USE = /address already in use|Only one usage of each socket address/
 
 /** The agents that run, and the folder of each. */
 const running = new Map<ChildProcess, string>()
@@ -74,7 +81,7 @@ export class SerfAgent {
         await until(`agent ${agent.name} accepts RPC connections`, () => agent.#accepts())
         return agent
       } catch (error) {
-        const inUse = agent.log.includes('address already in use') && options.port === undefined
+        const inUse = IN_USE.test(agent.log) && options.port === undefined
         agent.#stopping = true
         await agent.stop()
         if (!inUse || attempt === 5) throw error
@@ -83,27 +90,26 @@ export class SerfAgent {
   }
 
   static async #launch(options: SerfAgentOptions): Promise<SerfAgent> {
-    const { name = 'node-a', tags = {}, authKey, encryptKey, config = {}, env = {} } = options
+    const { name = 'node-a', tags = {}, authKey, encryptKey, config = {}, env = {}, cwd } = options
     const port = options.port ?? (await freePort())
     const bindPort = options.bindPort ?? (await freePort())
     const folder = mkdtempSync(join(tmpdir(), 'serfx-agent-'))
     const file = join(folder, 'agent.json')
     writeFileSync(file, JSON.stringify({ tags, rpc_auth: authKey, encrypt_key: encryptKey, ...config }))
     const gossip = `127.0.0.1:${bindPort}`
-    const bytes = Array.from(exactBytes(name), (byte) => `\\${byte.toString(8).padStart(3, '0')}`)
-    const child = spawn(
-      'sh',
-      [
-        // Node passes only UTF-8 to a program, and a name may be in Latin-1.
-        ...['-c', `exec "$0" "$@" "-node=$(printf '${bytes.join('')}')"`, process.env['SERF_BIN'] ?? 'serf'],
-        'agent',
-        `-bind=${gossip}`,
-        `-rpc-addr=127.0.0.1:${port}`,
-        `-profile=${options.profile ?? 'local'}`,
-        `-config-file=${file}`,
-      ],
-      { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } },
-    )
+    const [program, ...args] = withNodeName(name, [
+      process.env['SERF_BIN'] ?? 'serf',
+      'agent',
+      `-bind=${gossip}`,
+      `-rpc-addr=127.0.0.1:${port}`,
+      `-profile=${options.profile ?? 'local'}`,
+      `-config-file=${file}`,
+    ])
+    const child = spawn(program, args, {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: { ...process.env, ...env },
+      cwd,
+    })
     running.set(child, folder)
     return new SerfAgent(name, port, gossip, authKey, child, folder, { ...options, port, bindPort })
   }
@@ -154,6 +160,8 @@ export class SerfAgent {
       this.expectAlive()
     } finally {
       this.#stopping = true
+      // Wine can keep a socket open if its process is killed during a read. Nothing shows when the agent is idle.
+      if (process.platform === 'win32' && this.alive) block(100)
       this.signal('SIGKILL')
       await this.#exited
       rmSync(this.folder, { recursive: true, force: true })
@@ -169,4 +177,12 @@ export class SerfAgent {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop()
   }
+}
+
+/** Node passes only UTF-8 to a program, so a name in Latin-1 needs Unix's shell. */
+function withNodeName(name: string, command: [string, ...string[]]): [string, ...string[]] {
+  const bytes = exactBytes(name)
+  if (isUtf8(bytes)) return [...command, `-node=${name}`]
+  const escaped = Array.from(bytes, (byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('')
+  return ['sh', '-c', `exec "$0" "$@" "-node=$(printf '${escaped}')"`, ...command]
 }

@@ -1,20 +1,20 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { AsyncJob, type JobState } from 'serfx/jobs'
 import type { AsyncJobOptions } from 'serfx/jobs'
+import which from 'which'
 import { supervisorProgram } from '../../../lib/jobs/supervisor-program'
 import { until } from '../time/until'
-import { endProcess, environmentOf, processStatus } from './processes'
+import { processFinder } from './job-processes'
+import { endProcess } from './processes'
+import { temporaryFolder } from './run-folder'
 
-/**
- * A folder for the jobs of one spec. It marks all their processes by an environment variable, so it can find those that
- * are left and end them.
- */
+/** A folder for the jobs of one spec. It finds their processes that are left, and ends them. */
 export class JobFolder {
-  readonly path = mkdtempSync(join(tmpdir(), 'serfx-jobs-'))
+  readonly path = temporaryFolder('serfx-jobs-')
   /** The mark, in the environment of every process of a job in this folder, supervisors included. */
   readonly environment = { SERFX_SPEC: this.path }
+  readonly #find = processFinder(this.path)
 
   at(file: string): string {
     return join(this.path, file)
@@ -36,18 +36,17 @@ export class JobFolder {
     return readFileSync(this.at(file), 'utf8')
   }
 
-  /** The pids of all living processes with the mark. A supervisor has it among the options of its job. */
+  /** The pids of the jobs' living processes. On Linux, also those of any other process with the mark. */
   processes(): number[] {
-    const isMarked = (entry: string) => entry.startsWith('SERFX_') && entry.includes(this.path)
-    return readdirSync('/proc')
-      .map(Number)
-      .filter((pid) => pid > 0 && pid !== process.pid && environmentOf(pid).some(isMarked))
+    return this.#find().map(({ pid }) => pid)
   }
 
   /** Waits until so many processes run `sleep`. Whoever started them has made its process group by then. */
   async sleeping(count: number): Promise<void> {
-    const isSleep = (pid: number) => processStatus(pid)?.['Name'] === 'sleep'
-    await until(`${count} run sleep`, () => this.processes().filter(isSleep).length === count)
+    await until(
+      `${count} run sleep`,
+      () => this.#find().filter(({ name }) => name === 'sleep').length === count,
+    )
   }
 
   async noProcessLeft(): Promise<void> {
@@ -83,6 +82,9 @@ export async function runs(job: AsyncJob): Promise<JobState & { pid: number; ppi
 export function ended(job: AsyncJob): Promise<JobState> {
   return becomes(job, 'finished', 'failed', 'lost')
 }
+
+/** A program that ends at once. macOS has no /bin/false. */
+export const failingProgram = (): string => which.sync('false')
 
 /** Calls `start` as if this program ran under another runtime. */
 export function withRuntime<T>(path: string, start: () => T): T {

@@ -1,8 +1,8 @@
 /** Importing this builds the package if necessary, and installs it once for all specs of a run. */
 import './built'
-import { execFileSync } from 'node:child_process'
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs'
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { npm } from './npm'
 import { oncePerRun, runFolder } from './run-folder'
 
 const root = join(__dirname, '../../..')
@@ -22,18 +22,28 @@ export function scriptFolder(fixtures: string): string {
 
 function installPackage(): void {
   const folder = packedFolder()
-  const listing = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
-    cwd: root,
-    stdio: ['ignore', 'pipe', 'ignore'],
-    encoding: 'utf8',
-  })
-  const [{ files }] = JSON.parse(listing) as [{ files: { path: string }[] }]
-  for (const { path } of files) {
+  for (const { path } of packListing().files) {
     const target = join(folder, 'node_modules/serfx', path)
     mkdirSync(dirname(target), { recursive: true })
     cpSync(join(root, path), target)
   }
-  mkdirSync(join(folder, 'node_modules/@types'))
-  for (const name of ['rxjs', '@types/node'])
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
+  copyPackages(folder, ['rxjs', '@types/node'])
+}
+
+/** What `npm pack` would pack, and the size of the tarball in bytes. */
+export function packListing(): { files: { path: string }[]; size: number } {
+  const { stdout } = npm(['pack', '--dry-run', '--json', '--ignore-scripts'], root)
+  return (JSON.parse(stdout) as [ReturnType<typeof packListing>])[0]
+}
+
+/** Installs packages of this checkout in a folder, with their dependencies. Links would not work under Wine. */
+export function copyPackages(folder: string, names: readonly string[]): void {
+  for (const name of names) {
+    const source = join(root, 'node_modules', name)
+    cpSync(source, join(folder, 'node_modules', name), { recursive: true })
+    const manifest = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8')) as {
+      dependencies?: object
+    }
+    copyPackages(folder, Object.keys(manifest.dependencies ?? {}))
+  }
 }

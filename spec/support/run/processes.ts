@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { blocked } from '../time/blocked'
 import { until } from '../time/until'
+import { listProcesses } from './ps'
 
 /** An environment for a program that must not see the variables of an agent. */
 export function withoutSerf(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
@@ -18,10 +19,15 @@ export function endProcess(pid: number, signal: NodeJS.Signals = 'SIGKILL'): voi
 /** Stops a process, and waits until each of its threads has stopped: on a busy machine they run on for a while. */
 export async function stopProcess(pid: number): Promise<void> {
   process.kill(pid, 'SIGSTOP')
+  await until(`process ${pid} has stopped`, () => isStopped(pid))
+}
+
+function isStopped(pid: number): boolean {
+  if (process.platform !== 'linux') return listProcesses().some((one) => one.pid === pid && one.state === 'T')
   const threads = `/proc/${pid}/task`
-  const isStopped = (thread: string) =>
-    readStatus(`${threads}/${thread}`)?.['State']?.startsWith('T') !== false
-  await until(`process ${pid} has stopped`, () => readdirSync(threads).every(isStopped))
+  return readdirSync(threads).every(
+    (thread) => readStatus(`${threads}/${thread}`)?.['State']?.startsWith('T') !== false,
+  )
 }
 
 /** The fields of /proc/PID/status: `State`, `PPid`, `SigIgn`, ... `undefined` if the process is gone. */
@@ -30,8 +36,18 @@ export function processStatus(pid: number): Record<string, string> | undefined {
 }
 
 export function isAlive(pid: number): boolean {
+  if (process.platform === 'win32') return exists(pid) // Windows has no zombies.
+  if (process.platform !== 'linux') return listProcesses().some((one) => one.pid === pid)
   const status = processStatus(pid)
   return status !== undefined && !status['State']?.startsWith('Z')
+}
+
+function exists(pid: number): boolean {
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
 }
 
 /**

@@ -1,7 +1,17 @@
 /** A folder that all specs of one run of jest share, in whichever worker they run. */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { block } from '../time/blocked'
 
 /** jest passes the environment on to its workers. */
 const VARIABLE = 'SERFX_SPEC_FOLDER'
@@ -17,7 +27,12 @@ export function runFolder(): string {
 }
 
 export function makeRunFolder(): void {
-  process.env[VARIABLE] = mkdtempSync(join(tmpdir(), 'serfx-specs-'))
+  process.env[VARIABLE] = temporaryFolder('serfx-specs-')
+}
+
+/** A new folder, by the path that programs report. On macOS, `tmpdir()` is behind a link. */
+export function temporaryFolder(prefix: string): string {
+  return realpathSync(mkdtempSync(join(tmpdir(), prefix)))
 }
 
 export function removeRunFolder(): void {
@@ -35,7 +50,7 @@ export function oncePerRun(name: string, work: () => void): void {
   }
   for (let waited = 0; !existsSync(result); waited += 50) {
     if (waited > DEADLINE) throw new Error(`another worker has not finished the ${name}`)
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50)
+    block(50)
   }
   const failure = readFileSync(result, 'utf8')
   if (failure !== '') throw new Error(`the ${name} has failed: ${failure}`)

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 
 /** A piece of code in a fence of README or docs/. */
 interface Snippet {
@@ -52,7 +52,7 @@ export function pages(root: string): string[] {
     'README.md',
     ...docs
       .filter((name) => name.endsWith('.md'))
-      .map((name) => `docs/${name}`)
+      .map((name) => `docs/${name.replaceAll(sep, '/')}`)
       .sort(),
   ]
 }

@@ -1,7 +1,7 @@
 import type { Circus } from '@jest/types'
 import { TestEnvironment } from 'jest-environment-node'
 
-/** The programs that scripts/test did not find, and `namespaces` if this machine does not allow them. */
+/** The programs that scripts/test.mjs did not find, and `namespaces` if this machine does not allow them. */
 const MISSING = (process.env['MISSING_PROGRAMS'] ?? '').split(' ').filter(Boolean)
 
 /**
@@ -17,6 +17,8 @@ export default class WithoutPrograms extends TestEnvironment {
       event.test.errors = []
       event.test.status = 'skip'
     }
+    // A spec that needs another system also gets the error of a `beforeAll` that has failed.
+    if (event.name === 'test_skip') event.test.errors = []
     // What `afterAll` was to stop has never started.
     if (event.name === 'run_finish' && this.#isLeftOut) state.unhandledErrors = []
   }
@@ -27,7 +29,7 @@ function isMissing(error: Circus.TestError): boolean {
   const text = String(error)
   return MISSING.some((program) =>
     [
-      `(spawn|executable doesn't exist at) (\\S*/)?${program}\\b`,
+      `(spawn|spawnSync|executable doesn't exist at) (\\S*/)?${program}\\b`,
       `\\b${program}: (command )?not found`,
       `cannot make ${program}`,
     ].some((pattern) => new RegExp(pattern).test(text)),
