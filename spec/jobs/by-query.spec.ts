@@ -5,8 +5,11 @@ import { jobControl, type AsyncJobOptions, type JobState } from 'serfx/jobs'
 import { askOnce } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
-import { ended, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import { ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
 import { until } from '../support/time/until'
+
+const { it, describe } = needs('unix')
 
 let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))
@@ -110,7 +113,7 @@ describe.each(['start', 'restart'])('%s', (word) => {
   })
 
   it('answers with the reason if the supervisor ends at once', () => {
-    expect(withRuntime('/bin/false', () => control().ask(word))).toMatch(
+    expect(withRuntime(failingProgram(), () => control().ask(word))).toMatch(
       /^failed: the command was not started/,
     )
   })

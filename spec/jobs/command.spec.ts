@@ -3,6 +3,9 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
 import { becomes, ended, JobFolder, runs } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
+
+const { it, describe } = needs('unix')
 
 let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))
@@ -18,7 +21,8 @@ describe('what the command of a job gets', () => {
     stdinIsDevice: boolean
   }
   const report = async (args: string[], options: Partial<AsyncJobOptions> = {}): Promise<Report> => {
-    const command = [process.execPath, `${FIXTURES}/report.cjs`, ...args] as const
+    // Node itself, even if `execPath` is a wrapper script, whose shell would change the environment.
+    const command = [String(process.argv[0]), `${FIXTURES}/report.cjs`, ...args] as const
     const job = folder.job({ command, stdout: folder.at('out'), stderr: folder.at('err'), ...options })
     job.start()
     expect(await ended(job)).toMatchObject({ status: 'finished', exitstatus: 0 })
@@ -84,7 +88,7 @@ describe('what the command of a job gets', () => {
     expect(folder.read('loaded')).toBe(`${handler.pid} ${command.pid} `)
   })
 
-  it('no file that was open in the handler, such as the lock of flock', async () => {
+  needs('linux').it('no file that was open in the handler, such as the lock of flock', async () => {
     const options = folder.options({ command: ['sleep', '300'] })
     const steps = [`${FIXTURES}/steps.cjs`, buildEntry(folder.path).file, JSON.stringify(options), 'start']
     const script = '( flock 200; flock 201; "$@" ) 200>one 201>two'
@@ -123,7 +127,7 @@ describe('what the command of a job gets', () => {
     expect(folder.read('log')).toBe('before\n/bin/sh: 42\nerr\n')
   })
 
-  it('its log file only for writing, because it may not be allowed to read it', async () => {
+  needs('linux').it('its log file only for writing, because it may not be allowed to read it', async () => {
     const job = folder.job({ command: ['grep', 'flags', '/proc/self/fdinfo/1'], stdout: folder.at('out') })
     job.start()
     await ended(job)

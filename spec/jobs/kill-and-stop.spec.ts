@@ -2,19 +2,25 @@ import { writeFileSync } from 'node:fs'
 import { jobControl, type AsyncJobOptions } from 'serfx/jobs'
 import { buildEntry, elsewhere } from '../support/run/jobs-entry'
 import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
 import { isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
+
+const { it, describe } = needs('unix')
 
 let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))
 afterEach(() => folder[Symbol.asyncDispose]())
 
 describe('kill', () => {
-  it.each([
-    ['its children', 2, 'sleep 300 & sleep 300; echo on'],
+  it('ends a command and its children', () => expectAllEnd(2, 'sleep 300 & sleep 300; echo on'))
+
+  needs('linux').it.each([
     ['what has a process group of its own', 1, 'timeout 1h sleep 300; echo on'],
     ['what has a session of its own', 2, 'setsid sleep 300 & setsid --wait sleep 300; echo on'],
-  ])('ends a command and %s', async (_what, count, script) => {
+  ])('ends a command and %s', (_what, count, script) => expectAllEnd(count, script))
+
+  async function expectAllEnd(count: number, script: string): Promise<void> {
     const job = folder.job({ command: ['bash', '-c', script], stdout: folder.at('out') })
     job.start()
     await runs(job)
@@ -23,12 +29,17 @@ describe('kill', () => {
     expect(await ended(job)).toMatchObject({ status: 'finished', signal: 'SIGTERM' })
     await folder.noProcessLeft()
     expect(folder.read('out')).toBe('')
-  })
+  }
 
-  it.each([
-    ['has ended', ''],
-    ['still runs', 'setInterval(() => {}, 1000)'],
-  ])('does not end a job that the job has started, by a program that %s', async (_state, afterwards) => {
+  it('does not end a job that the job has started, by a program that has ended', () =>
+    expectInnerJobStays(''))
+
+  // Only /proc shows that a child of the program is another job's supervisor.
+  needs('linux').it('does not end a job that the job has started, by a program that still runs', () =>
+    expectInnerJobStays('setInterval(() => {}, 1000)'),
+  )
+
+  async function expectInnerJobStays(afterwards: string): Promise<void> {
     const inner = folder.options({ command: ['sleep', '300'], state: folder.at('inner.json') })
     const script = `new (require(process.argv[1]).AsyncJob)(${JSON.stringify(inner)}).start(); ${afterwards}`
     const starter = [process.execPath, '-e', script, buildEntry(folder.path).file]
@@ -37,11 +48,12 @@ describe('kill', () => {
     outer.start()
     const started = folder.job(inner)
     const state = await runs(started)
+    if (afterwards === '') await folder.sleeping(2) // The program has ended.
     expect(outer.kill()).toBe('success')
     await ended(outer)
     await until('the outer job is gone', () => folder.processes().length === 2)
     expect(started.state()).toEqual(state)
-  })
+  }
 
   it('works at once after the start, and fails when the command has ended', async () => {
     const job = folder.job({ command: ['sleep', '300'] })
@@ -74,17 +86,24 @@ describe('stop', () => {
   })
 
   const deaf = `(trap "" TERM; echo up; exec sleep 300)`
-  it.each([
+  it('kills after forceKillAfterDelay a child that ignores SIGTERM', () =>
+    expectNothingLeft(`${deaf} & wait`))
+
+  needs('linux').it.each([
     ['of a command that has ended', ['setsid', '--wait', 'sh', '-c', `${deaf} & wait`]],
     ['that the command has started after the SIGTERM', trapping('timeout 1h sleep 300')],
-  ] as const)('kills after forceKillAfterDelay all that is left %s', async (_what, command) => {
+  ] as const)('kills after forceKillAfterDelay all that is left %s', (_what, command) =>
+    expectNothingLeft(command),
+  )
+
+  async function expectNothingLeft(command: AsyncJobOptions['command']): Promise<void> {
     const { job } = await up({ command, forceKillAfterDelay: 300 })
     expect(job.stop()).toBe('success')
     expect(await ended(job)).toMatchObject({ status: 'finished' })
     expect(folder.processes().filter((pid) => pid !== job.state().ppid)).toEqual([])
-  })
+  }
 
-  it('can be cut short by kill, also when only another process group is left', async () => {
+  needs('linux').it('can be cut short by kill, also when only another process group is left', async () => {
     const command = ['bash', '-c', `set -m; ${deaf} & wait`] as const
     const { job, pid } = await up({ command, forceKillAfterDelay: 3_600_000 })
     expect(job.stop()).toBe('success')

@@ -1,5 +1,6 @@
 import { jobControl, type AsyncJob } from 'serfx/jobs'
 import { JobFolder } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
 
 let folder: JobFolder
 let job: AsyncJob
@@ -19,7 +20,7 @@ afterEach(async () => {
 const call = (method: 'start' | 'stop' | 'kill' | 'watch', ...args: unknown[]): unknown =>
   Reflect.apply(job[method].bind(job), undefined, args)
 
-it.each([
+needs('unix').it.each([
   ['an event of respond', [{ type: 'query', name: 'backup' }]],
   ['the arguments of a signal listener', ['SIGINT', 2]],
   ['a number from interval', [1]],

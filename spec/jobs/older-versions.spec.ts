@@ -3,8 +3,11 @@ import { join } from 'node:path'
 import type { JobState } from 'serfx/jobs'
 import { elsewhere, FIXTURES } from '../support/run/jobs-entry'
 import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
 import { valuesOf } from '../support/observe/values'
 import { until } from '../support/time/until'
+
+const { it } = needs('unix')
 
 let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))
@@ -29,7 +32,8 @@ it.each(readdirSync(STATES, { recursive: true, encoding: 'utf8' }).filter((file)
   },
 )
 
-describe('a job that 0.2.0 has started, and that still runs after an upgrade,', () => {
+// 0.2.0 was only tested on Linux. Elsewhere, it needs a `ps` in /bin or /usr/bin, which a simulated macOS lacks.
+needs('linux').describe('a job that 0.2.0 has started, and that still runs after an upgrade,', () => {
   function started(command: string) {
     const options = folder.options({ command, stdout: folder.at('out') })
     expect(elsewhere(join(FIXTURES, 'serfx-0.2.0.cjs'), options, 'start')).toEqual(['success'])

@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs'
 import { AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { ended, JobFolder } from '../support/run/job-folder'
 import { buildEntry } from '../support/run/jobs-entry'
+import { needs } from '../support/run/needs'
 
 const make = (options: object) => new AsyncJob({ command: 'true', state: '/tmp/state', ...options })
 
@@ -62,7 +63,7 @@ it.each([-1, NaN, 2 ** 31, Infinity])('refuses a time of %p ms', (time) => {
   expect(() => make({ forceKillAfterDelay: time })).toThrow(RangeError)
 })
 
-it('keeps what it was given when the caller changes it later, or goes elsewhere', async () => {
+needs('unix').it('keeps what it was given when the caller changes it later, or goes elsewhere', async () => {
   await using folder = new JobFolder()
   const command: [string, ...string[]] = ['sh', '-c', 'echo $A; pwd']
   const options = { command, state: 'state', stdout: 'out', cwd: 'there', environment: { A: '1' } }

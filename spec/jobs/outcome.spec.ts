@@ -1,11 +1,14 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { processesOf } from '../../lib/jobs/processes'
+import { bootId, processesOf } from '../../lib/jobs/processes'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
-import { becomes, ended, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import { becomes, ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
 import { endProcess, isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
+
+const { it, describe } = needs('unix')
 
 let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))
@@ -64,7 +67,7 @@ describe('the end of the command is recorded', () => {
     expect(await ended(job)).toMatchObject({ status: 'finished', exitstatus: 3 })
   })
 
-  it('when the disk is full', async () => {
+  needs('linux').it('when the disk is full', async () => {
     const { job, open } = gatedJob()
     const { ppid } = await runs(job)
     symlinkSync('/dev/full', folder.at(`state.json.${ppid}.tmp`)) // Says what a full disk says.
@@ -120,7 +123,7 @@ describe('a job is lost', () => {
 
   it('at once when its supervisor cannot run', async () => {
     const job = folder.job({ command: 'true' })
-    expect(withRuntime('/bin/false', () => job.start())).toBe('success')
+    expect(withRuntime(failingProgram(), () => job.start())).toBe('success')
     const error = expect.stringContaining('its supervisor ended at once')
     expect(await ended(job)).toMatchObject({ status: 'lost', error })
     expect([job.reap(), job.start()]).toEqual(['success', 'success'])
@@ -138,13 +141,14 @@ describe('a job is lost', () => {
 
   it('when its pids belong to other processes', () => {
     const stranger = spawn('sleep', ['300'], { detached: true, env: folder.environment })
-    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
+    const boot = bootId()
     const [pid, ppid] = [stranger.pid, process.pid]
     const record = { status: 'running', pid, ppid, started: 1, time: 1, boot, identity: '1/1/1' }
     writeFileSync(folder.at('state.json'), JSON.stringify(record))
     const job = folder.job({ command: 'true' })
     expect([job.state().status, job.kill(), job.reap()]).toEqual(['lost', 'failed', 'success'])
     expect(isAlive(pid ?? 0)).toBe(true)
+    stranger.kill()
   })
 
   // Nothing may be signalled here: to `kill`, these numbers mean many processes.

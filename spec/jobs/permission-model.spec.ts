@@ -3,6 +3,10 @@ import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { becomes, JobFolder } from '../support/run/job-folder'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
+import { needs } from '../support/run/needs'
+
+// This is about access to /proc, and to the descriptors that it lists.
+const { it, describe } = needs('linux')
 
 const PERMISSION = process.allowedNodeEnvironmentFlags.has('--permission')
   ? '--permission'

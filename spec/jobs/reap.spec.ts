@@ -1,6 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import fs, { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('unix')
 
 let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))

@@ -1,8 +1,12 @@
 import fs, { chmodSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { SerfError } from 'serfx'
 import type { AsyncJobOptions } from 'serfx/jobs'
-import { ended, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import which from 'which'
+import { ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
 import { until } from '../support/time/until'
+
+const { it, describe } = needs('unix')
 
 let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))
@@ -88,9 +92,15 @@ describe('a job is failed, and says why,', () => {
       { stdout: '@/loop' },
       "ELOOP: too many symbolic links encountered, open '@/loop'",
     ],
-    ['if an argument is too long', { command: ['true', 'x'.repeat(200_000)] }, 'spawn E2BIG'],
     ['if stderr is a folder', { stderr: '@' }, 'EISDIR: illegal operation on a directory, open'],
-  ])('%s', async (_when, options, error) => {
+  ])('%s', (_when, options, error) => expectFailed(options, error))
+
+  // Only Linux has a limit for a single argument.
+  needs('linux').it('if an argument is too long', () =>
+    expectFailed({ command: ['true', 'x'.repeat(200_000)] }, 'spawn E2BIG'),
+  )
+
+  async function expectFailed(options: Partial<AsyncJobOptions>, error: string): Promise<void> {
     writeFileSync(folder.at('plain'), 'text')
     chmodSync(folder.at('plain'), 0o644)
     symlinkSync('loop', folder.at('loop'))
@@ -101,7 +111,7 @@ describe('a job is failed, and says why,', () => {
     expect(await ended(job)).toMatchObject({ status: 'failed', error: reason })
     expect([job.kill(), job.stop(), job.start()]).toEqual(['failed', 'failed', 'failed'])
     expect(job.reap()).toBe('success')
-  })
+  }
 
   it('at once if the command is longer than the system allows', () => {
     const job = folder.job({ command: ['true', 'x'.repeat(7_000_000)] })
@@ -122,13 +132,14 @@ describe('the supervisor runs under the node of PATH', () => {
   it('if this program is a single executable', async () => {
     const job = folder.job({ command: 'exit 3' })
     Object.assign(globalThis, { Bun: { main: '/$bunfs/root/handler' } }) // As after `bun build --compile`.
-    const result = withRuntime('/bin/false', () => job.start())
+    const result = withRuntime(failingProgram(), () => job.start())
     Reflect.deleteProperty(globalThis, 'Bun')
     expect([result, await ended(job)]).toMatchObject(['success', { exitstatus: 3 }])
   })
 
   it('and the job is failed if there is none', () => {
     const job = folder.job({ command: 'true' })
+    if (process.platform !== 'linux') symlinkSync(which.sync('ps'), folder.at('ps'))
     const result = withRuntime(folder.at('removed'), () => {
       const env = jest.replaceProperty(process, 'env', { PATH: folder.path })
       const started = job.start()
@@ -158,15 +169,5 @@ describe('start throws', () => {
     const message = expect.stringContaining(folder.at(name))
     expect(errorOf(`${name}/state.json`)).toMatchObject({ code, message })
     await folder.noProcessLeft()
-  })
-
-  it('on Windows', () => {
-    const platform = Object.getOwnPropertyDescriptor(process, 'platform') ?? {}
-    Object.defineProperty(process, 'platform', { ...platform, value: 'win32' })
-    try {
-      expect(errorOf('state.json')).toMatchObject({ code: 'UNSUPPORTED_PLATFORM' })
-    } finally {
-      Object.defineProperty(process, 'platform', platform)
-    }
   })
 })

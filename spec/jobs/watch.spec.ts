@@ -7,6 +7,9 @@ import type { AsyncJob, JobState } from 'serfx/jobs'
 import { valuesOf } from '../support/observe/values'
 import { becomes, JobFolder, runs } from '../support/run/job-folder'
 import { buildEntry } from '../support/run/jobs-entry'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('unix')
 
 let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))
