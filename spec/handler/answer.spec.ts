@@ -6,8 +6,10 @@ import { runHandler } from 'serfx/testing'
 import { ask, askUntilAnswered } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { valueOf, valuesOf } from '../support/observe/values'
+import { needs } from '../support/run/needs'
 import { scriptFolder } from '../support/run/packed'
 import { runScript, type ScriptResult } from '../support/run/run-script'
+import { scriptCommand } from '../support/run/script-command'
 import { until } from '../support/time/until'
 
 const folder = scriptFolder('handler')
@@ -64,7 +66,7 @@ it('a script ends with status 1 if nobody reads its answer any more', async () =
   expect(stderr).toContain("code: 'ANSWER_NOT_SENT'")
 })
 
-it('a script that has filled its pipe answers when there is room again', async () => {
+needs('unix').it('a script that has filled its pipe answers when there is room again', async () => {
   // The reader begins when the script has made its first attempt, and has said so through the FIFO.
   const command = `mkfifo tried; ./fills-stdout.mjs 2>tried | { read -r _ <tried; tail -c 3; }`
   const { answer } = await runHandler(
@@ -76,8 +78,11 @@ it('a script that has filled its pipe answers when there is room again', async (
 })
 
 it('an agent sends up to 8192 bytes of a script, if its limit allows that, and nothing if the script fails', async () => {
-  const config = { event_handlers: [`query=${script('answers.mjs')}`], query_response_size_limit: 10_000 }
-  await using agent = await SerfAgent.start({ config })
+  const config = {
+    event_handlers: [`query=${scriptCommand('answers.mjs')}`],
+    query_response_size_limit: 10_000,
+  }
+  await using agent = await SerfAgent.start({ config, cwd: folder })
   const answers = [ask(agent, 'twice', '', 4), askUntilAnswered(agent, 'largest', '')]
   expect(await Promise.all(answers)).toEqual([undefined, 'x'.repeat(8192)])
   await until('the log tells of the failure', () => agent.log.includes('exit status 1'))

@@ -4,10 +4,14 @@ import { runHandler } from 'serfx/testing'
 import { packedFolder } from '../support/run/packed'
 
 /** Runs a script for the query or user event `deploy`, as an agent would. */
-function run(body: string, payload = '', redirect = '', type: 'query' | 'user' = 'query') {
-  const file = join(mkdtempSync(join(packedFolder(), 'script-')), 'script.mjs')
-  writeFileSync(file, `import { events$, ofQuery, parse, respond } from 'serfx/handler'\n${body}`)
-  return runHandler(`'${process.execPath}' '${file}' ${redirect}`, { type, name: 'deploy', payload })
+async function run(body: string, payload = '', redirect = '', type: 'query' | 'user' = 'query') {
+  const cwd = mkdtempSync(join(packedFolder(), 'script-'))
+  writeFileSync(
+    join(cwd, 'script.mjs'),
+    `import { events$, ofQuery, parse, respond } from 'serfx/handler'\n${body}`,
+  )
+  const event = { type, name: 'deploy', payload }
+  return { cwd, ...(await runHandler(`node script.mjs ${redirect}`, event, { cwd, timeout: 50_000 })) }
 }
 
 it.concurrent.each([
@@ -17,10 +21,9 @@ it.concurrent.each([
 ])(
   'a script that forgets to subscribe says so in its log, and not in its answer: %s',
   async (body, warning) => {
-    const log = join(mkdtempSync(join(packedFolder(), 'log-')), 'log')
-    const [plain] = await Promise.all([run(body), run(body, '', `2>>'${log}'`)])
+    const [plain, logged] = await Promise.all([run(body), run(body, '', '2>>log')])
     expect([plain.reason, plain.output]).toEqual(['NO_OUTPUT', ''])
-    expect(readFileSync(log, 'utf8')).toContain(warning)
+    expect(readFileSync(join(logged.cwd, 'log'), 'utf8')).toContain(warning)
   },
 )
 

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { compileScript } from '../support/run/compile-script'
+import { needs } from '../support/run/needs'
 import { packedFolder, scriptFolder } from '../support/run/packed'
 import { runScript } from '../support/run/run-script'
 
@@ -55,9 +56,13 @@ describe('the package serfx/handler', () => {
     expect((builtin as string[]).filter((name) => !name.includes(' internal/'))).toEqual([])
   })
 
-  it('answers in CommonJS, ESM, and TypeScript compiled to either, and so do the examples', async () => {
-    const examples = ['mjs', 'cjs'].map((type) => join(__dirname, '../../examples', `script-handler.${type}`))
+  const examples = ['mjs', 'cjs'].map((type) => join(__dirname, '../../examples', `script-handler.${type}`))
+
+  needs('unix').it('has examples that are executable', () => {
     for (const example of examples) expect(statSync(example).mode & 0o111).toBe(0o111)
+  })
+
+  it('answers in CommonJS, ESM, and TypeScript compiled to either, and so do the examples', async () => {
     const scripts = ['upcase.cjs', 'upcase.mjs', 'upcase-typed.mjs', 'pipeline-script.cjs']
     for (const file of [...scripts.map((name) => join(folder, name)), ...examples])
       expect(await runScript(file, { env, input: 'foo\n' })).toEqual({

@@ -10,6 +10,7 @@ import { serf } from '../support/agents/serf-command'
 import { valueOf } from '../support/observe/values'
 import { compileScript } from '../support/run/compile-script'
 import { scriptFolder } from '../support/run/packed'
+import { scriptCommand } from '../support/run/script-command'
 import { until } from '../support/time/until'
 
 const folder = scriptFolder('handler')
@@ -36,8 +37,8 @@ function event(type: ScriptEvent['type'], name: string): Promise<ScriptEvent> {
 
 it('an agent starts its script for all seven types of event', async () => {
   const tags = { role: 'web', list: '1,2', sum: 'a=b', path: 'x/y' }
-  const config = { event_handlers: [join(folder, 'record.mjs')] }
-  await using agent = await SerfAgent.start({ tags, config, env: { RECORD_FILE: file } })
+  const config = { event_handlers: [scriptCommand('record.mjs')] }
+  await using agent = await SerfAgent.start({ tags, config, cwd: folder, env: { RECORD_FILE: file } })
   await using leaving = await SerfAgent.start({ name: 'node-b', tags: { role: 'a,b', z: '' } })
   await using failing = await SerfAgent.start({ name: 'node-c' })
   const context = {
@@ -84,8 +85,8 @@ it('an agent starts its script for all seven types of event', async () => {
 })
 
 it('one pipeline gives the same answers in a script and in a program', async () => {
-  const config = { event_handlers: [`query=${join(folder, 'pipeline-script.cjs')}`] }
-  await using scripted = await SerfAgent.start({ config })
+  const config = { event_handlers: [`query=${scriptCommand('pipeline-script.cjs')}`] }
+  await using scripted = await SerfAgent.start({ config, cwd: folder })
   await using agent = await SerfAgent.start()
   using toScript = await opened(scripted)
   using program = await opened(agent)

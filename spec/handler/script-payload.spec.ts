@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process'
 import { openSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { needs } from '../support/run/needs'
 import { scriptFolder } from '../support/run/packed'
 import { runScript } from '../support/run/run-script'
 
@@ -19,7 +20,8 @@ it.each<[string, string | Uint8Array]>([
   expect(stdout.equals(Buffer.from(`<${Buffer.from(input).toString('hex')}>`))).toBe(true)
 })
 
-it('a payload arrives late and in pieces in a script that imports node:process', async () => {
+// Only on Unix does that import make stdin non-blocking.
+needs('unix').it('a payload arrives late and in pieces in a script that imports node:process', async () => {
   const { status, stdout } = await runScript(script('imports-process.mjs'), {
     env: user,
     feed: (stdin, { stderr }) => {
@@ -36,7 +38,7 @@ it('events({ env }) reads the stdin of the process only if an agent has started 
   expect([inTest, inHandler].map(({ stdout }) => String(stdout))).toEqual(['<>', '<v1>'])
 })
 
-it('a payload is empty if stdin is /dev/null, a terminal or closed', async () => {
+needs('unix').it('a payload is empty if stdin is /dev/null, a terminal or closed', async () => {
   const runs = (['ignore', openSync('/dev/ptmx', 'r+')] as const).map((stdin) =>
     runScript(script('payload.mjs'), { env: user, stdio: [stdin, 'pipe', 'pipe'] }),
   )

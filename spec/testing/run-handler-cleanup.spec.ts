@@ -1,8 +1,10 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { JobFolder } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
 import { packedFolder } from '../support/run/packed'
-import { endProcess } from '../support/run/processes'
+import { endProcess, isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
 
 /** It ignores signals, and two of its three `sleep`s are in other process groups. */
@@ -23,7 +25,7 @@ function startTest(program: string, variables = {}) {
   return { pid: Number(test.pid), stdin: test.stdin, exit: once(test, 'exit') }
 }
 
-describe('a script of runHandler is killed with all its processes', () => {
+needs('linux').describe('a script of runHandler is killed with all its processes', () => {
   it.each(['SIGINT', 'SIGTERM', 'SIGKILL'] as const)('when %s ends the test as usual', async (signal) => {
     const test = startTest(run(HANGS))
     await folder.sleeping(3)
@@ -50,12 +52,28 @@ describe('a script of runHandler is killed with all its processes', () => {
   })
 })
 
-it('a job that the script has started outlives the test, as it outlives an agent', async () => {
-  const options = folder.options({ command: ['sleep', '600'] })
-  const start = `new (require('serfx/jobs').AsyncJob)(${JSON.stringify(options)}).start()`
-  const test = startTest(run(`"$NODE" -e "$START"; ${HANGS}`), { NODE: process.execPath, START: start })
-  await folder.sleeping(4)
-  endProcess(-test.pid, 'SIGINT')
-  await until('only the job and its supervisor are left', () => folder.processes().length === 2)
-  expect(folder.job(options).state().status).toBe('running')
-})
+needs('unix').it(
+  'a script of runHandler is killed with its process group when the test is killed',
+  async () => {
+    const test = startTest(run('cd "$SERFX_SPEC"; sleep 600 & echo $! >draft; mv draft pid; wait'))
+    const pid = await until(
+      'its child runs',
+      () => existsSync(folder.at('pid')) && Number(folder.read('pid')),
+    )
+    endProcess(-test.pid)
+    await until('the child has ended', () => !isAlive(Number(pid)))
+  },
+)
+
+needs('linux').it(
+  'a job that the script has started outlives the test, as it outlives an agent',
+  async () => {
+    const options = folder.options({ command: ['sleep', '600'] })
+    const start = `new (require('serfx/jobs').AsyncJob)(${JSON.stringify(options)}).start()`
+    const test = startTest(run(`"$NODE" -e "$START"; ${HANGS}`), { NODE: process.execPath, START: start })
+    await folder.sleeping(4)
+    endProcess(-test.pid, 'SIGINT')
+    await until('only the job and its supervisor are left', () => folder.processes().length === 2)
+    expect(folder.job(options).state().status).toBe('running')
+  },
+)

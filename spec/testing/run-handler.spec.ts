@@ -6,50 +6,66 @@ import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
+import { needs } from '../support/run/needs'
 import { scriptFolder } from '../support/run/packed'
 import { endProcess, isAlive } from '../support/run/processes'
+import { scriptCommand } from '../support/run/script-command'
 import { until } from '../support/time/until'
 
 const folder = scriptFolder('handler')
 const name = 'ip-10-0-12-34.eu-central-1.compute.internal'
 const tags = { role: 'web', 'http-port': '80', größe: 'two\nlines', yazılım: 'api', 'ſﬁİ🦀': 'odd' }
-const settings = { name, tags, timeout: 50_000 }
+const cwd = folder
+const settings = { name, tags, cwd, timeout: 50_000 }
 const query = { type: 'query', name: 'load' } as const
 
-const print = (bytes: number) => `head -c ${bytes} /dev/zero | tr '\\0' x`
+/** A command for `sh` and `cmd` alike. */
+const tool = (words: string) => `node tool.cjs ${words}`
 
 describe('runHandler, like a real agent,', () => {
   /** The name of a query, the command that handles it, its payload, and the answer or the reason for none. */
-  const QUERIES: [string, string, string | Uint8Array, string | { reason: NoAnswerReason }][] = [
-    ['upcase', join(folder, 'upcase.mjs'), 'foo', 'FOO'],
-    ['newline-added', 'cat', 'foo', 'foo\n'],
-    ['newline-kept', 'cat', 'foo\n', 'foo\n'],
-    ['no-payload', 'wc -c | tr -d " "', '', '0\n'],
-    ['bytes', 'od -An -tx1 | tr -d " \\n"', Uint8Array.of(0, 255), '00ff0a'],
-    ['both-outputs', 'echo 1; echo 2 >&2; echo 3', '', '1\n2\n3\n'],
-    ['devices', 'cat /dev/stdin >/dev/stderr', 'foo', 'foo\n'],
-    ['background', '(sleep 0.2; echo late) & echo early', '', 'early\nlate\n'],
-    ['largest', print(938), '', 'x'.repeat(938)],
-    ['too-large', print(939), '', { reason: 'TOO_LARGE' }],
-    ['silent', 'true', 'foo', { reason: 'NO_OUTPUT' }],
-    ['fails', 'echo sorry; exit 3', '', { reason: 'FAILED' }],
-    ['killed', 'echo sorry; kill -9 $$', '', { reason: 'FAILED' }],
+  type Query = [string, string, string | Uint8Array, string | { reason: NoAnswerReason }]
+  const QUERIES: Query[] = [
+    ['upcase', scriptCommand('upcase.mjs'), 'foo', 'FOO'],
+    ['newline-added', tool('cat'), 'foo', 'foo\n'],
+    ['newline-kept', tool('cat'), 'foo\n', 'foo\n'],
+    ['no-payload', tool('count'), '', '0\n'],
+    ['bytes', tool('hex'), Uint8Array.of(0, 255), '00ff0a'],
+    ['both-outputs', tool('both-outputs'), '', '1\n2\n3\n'],
+    ['late-child', tool('late-child'), '', 'early\nlate\n'],
+    ['largest', tool('fill 938'), '', 'x'.repeat(938)],
+    ['too-large', tool('fill 939'), '', { reason: 'TOO_LARGE' }],
+    ['silent', 'exit 0', 'foo', { reason: 'NO_OUTPUT' }],
+    ['fails', 'echo sorry && exit 3', '', { reason: 'FAILED' }],
     ['missing', './missing.sh', '', { reason: 'FAILED' }],
   ]
-  const RECORD = `{ env | grep -a -e ^SERF_ -e ^lines | grep -av ^SERF_BIN | sort; cat; }`
+  const UNIX_QUERIES: Query[] = [
+    ['pipeline', 'od -An -tx1 | tr -d " \\n"', Uint8Array.of(0, 255), '00ff0a'],
+    ['devices', 'cat /dev/stdin >/dev/stderr', 'foo', 'foo\n'],
+    ['background', '(sleep 0.2; echo late) & echo early', '', 'early\nlate\n'],
+    ['killed', 'echo sorry; kill -9 $$', '', { reason: 'FAILED' }],
+  ]
+  /** `sh` and `cmd` read these differently. */
+  const SHELL_SYNTAX = [
+    ['quotes', tool(`arguments "a b" 'c d' e\\f`)],
+    ['variables', 'echo $SERF_QUERY_NAME %SERF_QUERY_NAME%'],
+    ['two-commands', 'echo 1 && echo 2 >&2'],
+  ] as const
+  const RECORD = tool('record')
   const recordOf = (type: string) => join(folder, `${type}.txt`)
 
   let agent: SerfAgent
   let connection: Connection
 
   beforeAll(async () => {
-    const handlers = QUERIES.map(([query, command]) => `query:${query}=${command}`)
-    const file = `${folder}/$SERF_EVENT`
-    const record = `user,query:record,member-update=${RECORD} >${file}; mv ${file} ${file}.txt`
+    const queries = [...QUERIES, ...UNIX_QUERIES, ...SHELL_SYNTAX]
+    const handlers = queries.map(([query, command]) => `query:${query}=${command}`)
+    const record = `user,query:record,member-update=${tool('save')}`
     agent = await SerfAgent.start({
       name,
       tags,
-      config: { event_handlers: [...handlers, record, 'query:last=echo'] },
+      cwd,
+      config: { event_handlers: [...handlers, record, 'query:last=echo last'] },
     })
     connection = await opened(agent)
   })
@@ -72,10 +88,17 @@ describe('runHandler, like a real agent,', () => {
     return answers.values[0]
   }
 
-  it.each(QUERIES)('answers the query %s', async (query, command, payload, expected) => {
+  async function expectAnswer(...[query, command, payload, expected]: Query): Promise<void> {
     const { answer, reason } = await runHandler(command, { type: 'query', name: query, payload }, settings)
     expect(answer?.text ?? { reason }).toEqual(expected)
     expect((await realAnswer(query, payload, answer !== undefined))?.payload).toEqual(answer?.payload)
+  }
+  it.each(QUERIES)('answers the query %s', expectAnswer)
+  needs('unix').it.each(UNIX_QUERIES)('answers the query %s', expectAnswer)
+
+  it.each(SHELL_SYNTAX)("leaves %s to the system's shell", async (name, command) => {
+    const { answer } = await runHandler(command, { type: 'query', name }, settings)
+    expect(answer?.text).toBe((await realAnswer(name, '', true))?.text)
   })
 
   async function recorded(type: string): Promise<string> {
@@ -99,7 +122,11 @@ describe('runHandler, like a real agent,', () => {
     const changed = { role: 'a\tb\nc' } // An agent writes several tags in random order.
     await valueOf(connection.tags(changed, ['http-port', 'größe', 'yazılım', 'ſﬁİ🦀']))
     const members = [{ name, addr: '127.0.0.1', tags: changed }]
-    const result = await runHandler(RECORD, { type: 'member-update', members }, { name, tags: changed })
+    const result = await runHandler(
+      RECORD,
+      { type: 'member-update', members },
+      { ...settings, tags: changed },
+    )
     expect(result).toMatchObject({
       output: await recorded('member-update'),
       exitStatus: 0,
@@ -112,26 +139,37 @@ describe('runHandler', () => {
   afterEach(() => jest.restoreAllMocks())
 
   it('resolves with the output and the exit status of a script that fails', async () => {
-    expect(await runHandler('echo sorry >&2; exit 3', query)).toEqual({
+    expect(await runHandler(tool('fail 3 sorry'), query, settings)).toEqual({
       answer: undefined,
       reason: 'FAILED',
       explanation: 'the script has ended with exit status 3. The output ends with:\nsorry',
       output: 'sorry\n',
       exitStatus: 3,
     })
+  })
+
+  needs('unix').it('resolves with 128 plus the number of the signal that has ended a script', async () => {
     expect(await runHandler('kill -9 $$', query)).toMatchObject({ output: '', exitStatus: 137 })
   })
 
-  it.each([
-    ['a script that is not executable', './plain.sh', /status 126\. [^]*Permission denied$/],
-    ['an error with a cause', `${process.execPath} throws.cjs`, /status 1\. [^]*\nError: no database\n/],
-    ['an answer that is too large', 'seq 1000', /1024\. The output ends with:\n961\n[\d\n]+\n1000$/],
-    ['one endless line', `${print(100_000)}; exit 1`, /status 1\. The output ends with:\nx{8192}$/],
-    ['a failure without output', 'echo; exit 1', /^the script has ended with exit status 1$/],
-  ])('explains %s', async (_what, command, expected) => {
+  needs('unix').it('explains a script that is not executable', async () => {
     writeFileSync(join(folder, 'plain.sh'), 'echo hello')
+    const { explanation } = await runHandler('./plain.sh', query, settings)
+    expect(explanation).toMatch(/status 126\. [^]*Permission denied$/)
+  })
+
+  it.each([
+    ['an error with a cause', 'node throws.cjs', /status 1\. [^]*\nError: no database\r?\n/],
+    [
+      'an answer that is too large',
+      tool('numbers 1000'),
+      /1024\. The output ends with:\n961\n[\d\n]+\n1000$/,
+    ],
+    ['one endless line', tool('fill 100000 && exit 1'), /status 1\. The output ends with:\nx{8192}$/],
+    ['a failure without output', tool('fail 1'), /^the script has ended with exit status 1$/],
+  ])('explains %s', async (_what, command, expected) => {
     writeFileSync(join(folder, 'throws.cjs'), `throw new Error('no data' + 'base', { cause: new Error() })`)
-    expect((await runHandler(command, query, { cwd: folder })).explanation).toMatch(expected)
+    expect((await runHandler(command, query, settings)).explanation).toMatch(expected)
   })
 
   it('has no explanation if there is an answer', async () => {
@@ -139,7 +177,8 @@ describe('runHandler', () => {
   })
 
   it('answers with the last 8192 bytes, and keeps the last MiB as the output', async () => {
-    const { answer, output } = await runHandler(`${print(3_000_000)}; printf end`, query, {
+    const { answer, output } = await runHandler(tool('fill 3000000 end'), query, {
+      ...settings,
       queryResponseSizeLimit: 10_000,
     })
     expect(answer?.text).toBe(`${'x'.repeat(8189)}end`)
@@ -148,38 +187,96 @@ describe('runHandler', () => {
 
   it('gives members default names and addresses, also if the script does not read them', async () => {
     const event: HandlerEvent = { type: 'member-join', members: Array.from({ length: 20_000 }, () => ({})) }
-    expect((await runHandler('head -n 2', event)).output).toBe('node-1\t10.0.0.1\t\t\nnode-2\t10.0.0.2\t\t\n')
+    expect((await runHandler(tool('head 2'), event, settings)).output).toBe(
+      'node-1\t10.0.0.1\t\t\nnode-2\t10.0.0.2\t\t\n',
+    )
   })
 
   it('passes variables and a working directory, but not the colours of the test runner', async () => {
-    writeFileSync(join(folder, 'here.txt'), 'here')
+    writeFileSync(join(folder, 'here.txt'), ' here')
     jest.replaceProperty(process, 'env', { ...process.env, FORCE_COLOR: '1' })
-    const command = 'printf "%s %s %s " "$STAGE" "${FORCE_COLOR-plain}" "$SERF_SELF_NAME"; cat here.txt'
+    const command = `${tool('variables STAGE FORCE_COLOR SERF_SELF_NAME')} && ${tool('file here.txt')}`
     const { output } = await runHandler(command, query, { cwd: folder, env: { STAGE: 'test' } })
-    expect(output).toBe('test plain test-agent here')
+    expect(output).toBe('test unset test-agent here')
   })
 
-  it.concurrent.each([
-    ['sleep 600 & echo $!; wait', undefined, 'the script has not ended within 3000 ms'],
-    [`timeout 600 sh -c 'echo $$; exec sleep 600'`, undefined, 'the script has not ended within 3000 ms'],
-    [
-      'sleep 600 & echo $!',
-      0,
-      'a process that the script has started still has its output open after 3000 ms',
-    ],
-  ])('kills the processes of `%s` at the timeout', async (command, exitStatus, sentence) => {
-    const result = await runHandler(command, query, { timeout: 3_000 })
-    const explanation = `${sentence}. The output ends with:\n${Number(result.output)}`
-    expect(result).toMatchObject({ answer: undefined, reason: 'TIMEOUT', explanation, exitStatus })
-    await until('the child has ended', () => !isAlive(Number(result.output)))
+  it('lets a variable replace one that Windows spells differently, such as Path', async () => {
+    jest.replaceProperty(process, 'env', { ...process.env, STAGE: 'inherited' })
+    const { output } = await runHandler(tool('variables Stage'), query, { cwd, env: { Stage: 'given' } })
+    expect(output).toBe('given')
+  })
+
+  it('does not need the PATH to start its shell', async () => {
+    const { output } = await runHandler('echo fine', query, { env: { PATH: folder } })
+    expect(output.trim()).toBe('fine')
   })
 
   it('neither waits for nor kills a background process that has closed its output', async () => {
-    const { answer } = await runHandler('sleep 600 >/dev/null 2>&1 & echo $!', query)
+    const { answer } = await runHandler(tool('child ignore'), query, settings)
     const pid = Number(answer?.text)
     expect(isAlive(pid)).toBe(true)
     endProcess(pid)
   })
+
+  needs('unix').it('does not wait for a process that nohup has started', async () => {
+    const { answer } = await runHandler('nohup sleep 600 >/dev/null 2>&1 & echo $!', query)
+    const pid = Number(answer?.text)
+    expect(isAlive(pid)).toBe(true)
+    endProcess(pid)
+  })
+
+  const NOT_ENDED = 'the script has not ended within 3000 ms'
+  const STILL_OPEN = 'a process that the script has started still has its output open after 3000 ms'
+
+  async function expectKilled(command: string, exitStatus: number | undefined, sentence: string) {
+    const result = await runHandler(command, query, { timeout: 3_000 })
+    const explanation = `${sentence}. The output ends with:\n${Number(result.output)}`
+    expect(result).toMatchObject({ answer: undefined, reason: 'TIMEOUT', explanation, exitStatus })
+    await until('the child has ended', () => !isAlive(Number(result.output)))
+  }
+  needs('unix').it.concurrent.each([
+    ['sleep 600 & echo $!; wait', undefined, NOT_ENDED],
+    ['sleep 600 & echo $!', 0, STILL_OPEN],
+  ])('kills the processes of `%s` at the timeout', expectKilled)
+  needs('linux').it.concurrent.each([[`timeout 600 sh -c 'echo $$; exec sleep 600'`, undefined, NOT_ENDED]])(
+    'kills the processes of `%s` at the timeout',
+    expectKilled,
+  )
+
+  /** Runs a script that prints a pid. A busy machine may need a longer timeout to get that far. */
+  async function timedOut(command: string) {
+    let timeout = 1_000
+    const printed = async () => {
+      const result = await runHandler(command, query, { cwd, timeout: (timeout *= 2) })
+      return result.output === '' ? undefined : { ...result, pid: Number(result.output) }
+    }
+    return until('the script prints a pid', printed, 40_000)
+  }
+
+  it('kills a script and its child at the timeout', async () => {
+    const { reason, exitStatus, pid } = await timedOut(tool('child inherit wait'))
+    expect([reason, exitStatus]).toEqual(['TIMEOUT', undefined])
+    await until('the child has ended', () => !isAlive(pid))
+  })
+
+  it('resolves at the timeout if a script has ended, but its child keeps the output open', async () => {
+    const { reason, pid } = await timedOut(tool('child inherit'))
+    // Only on Windows it still runs.
+    if (process.platform === 'win32') endProcess(pid)
+    expect(reason).toBe('TIMEOUT')
+  })
+
+  needs('unix').it(
+    'resolves at the timeout if the system refuses to signal a group, as macOS can',
+    async () => {
+      const kill = jest.spyOn(process, 'kill').mockImplementationOnce((...args) => {
+        process.kill(...args)
+        throw Object.assign(new Error('kill EPERM'), { code: 'EPERM' })
+      })
+      expect(await runHandler('sleep 600', query, { timeout: 100 })).toMatchObject({ reason: 'TIMEOUT' })
+      expect(kill).toHaveBeenCalled()
+    },
+  )
 
   it.each<[string, unknown, unknown, unknown?]>([
     ['must not begin with a filter: write "./load.sh a=b"', 'query:load=./load.sh a=b', query],
