@@ -1,5 +1,5 @@
 import '../support/run/built'
-import { execSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { createClient } from 'serfx'
 import { opened } from '../support/agents/opened'
@@ -8,7 +8,9 @@ import { listening, observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { ready } from '../support/peers/ready'
 import { virtualClient } from '../support/peers/virtual-client'
+import { block } from '../support/time/blocked'
 import { ManualClock } from '../support/time/manual-clock'
+import { needs } from '../support/run/needs'
 import { stopProcess } from '../support/run/processes'
 import { until } from '../support/time/until'
 
@@ -27,7 +29,8 @@ describe('a process that is too busy to read', () => {
   let agent: SerfAgent
 
   beforeAll(async () => {
-    agent = await SerfAgent.start({ config: { event_handlers: ['query:late=sleep 0.2; echo answer'] } })
+    const config = { event_handlers: ['query:late=node tool.cjs late 200 answer'] }
+    agent = await SerfAgent.start({ config, cwd: join(__dirname, '../fixtures/handler') })
   })
 
   afterAll(() => agent.stop())
@@ -65,7 +68,7 @@ describe('a process that is too busy to read', () => {
       observe<unknown>(client.event('deploy')),
       observe<unknown>(client.self()),
     ])
-    execSync('sleep 3')
+    block(3_000)
     await until('all have ended', () => pending.every(({ ended }) => ended))
     expect(pending.map(({ error }) => error)).toEqual([undefined, undefined, undefined, undefined])
     expect(stream.error).toBeUndefined()
@@ -118,7 +121,7 @@ describe('a process that is too busy to read', () => {
   })
 })
 
-describe('a process that is stopped', () => {
+needs('unix').describe('a process that is stopped', () => {
   const timeout = 3_000
   /** When a query ends where `done` does not come: 1 s after its timeout. */
   const end = timeout + 1_000
@@ -165,6 +168,6 @@ test('a command does not go to the connection of an agent that has ended while t
   using client = createClient({ addresses: [first, second].map(({ host, port }) => `${host}:${port}`) })
   await valueOf(client.members())
   void first.stop()
-  execSync('sleep 0.5')
+  block(500)
   await expect(valueOf(client.event('restarted'))).resolves.toBeUndefined()
 })

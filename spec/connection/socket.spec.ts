@@ -135,7 +135,8 @@ describe('the option socket', () => {
 
   it('can return a unix socket', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'serfx-socket-'))
-    const path = join(folder, 'agent.sock')
+    // On Windows, Node uses named pipes in their place.
+    const path = join(process.platform === 'win32' ? '\\\\?\\pipe' : '', folder, 'agent.sock')
     const accepted: Socket[] = []
     const server: Server = createServer((socket) => {
       accepted.push(socket)

@@ -11,12 +11,13 @@ import { startCluster } from '../support/agents/cluster'
 import { serf } from '../support/agents/serf-command'
 import { until } from '../support/time/until'
 import { API, CLUSTER, dashboardOf, DB, event, member, post, WEB_1, WEB_2, withBrowser } from './dashboard'
+import { needs } from '../support/run/needs'
 
 const { page: built, open } = withBrowser()
 
 const textOf = async (url: string) => (await fetch(url)).text()
 
-it.concurrent(
+needs('unix').it.concurrent(
   'after a restart of the agent, it remembers who had failed, and does not take old events for new ones',
   async () => {
     const [first, second, third] = await startCluster({ name: API }, { name: WEB_1 }, { name: DB })
@@ -77,35 +78,40 @@ it.concurrent('when an agent is down, the next one takes over; updates say what 
   await second.stop()
 })
 
-it.concurrent('a frozen agent counts as down within seconds, and does nothing later', async () => {
-  await using agent = await SerfAgent.start({ name: API })
-  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['event', 'query'] })
-  await using page = await open(dashboard.url)
-  await member(page, API).waitFor()
-  const { cluster, url } = dashboard
-  const send = (action: string, body: object) =>
-    post(url + action, { payload: '', ...body }).then(({ status }) => status)
-  // The agent would log an error at the deadline if the connection were gone by then.
-  expect(await send('query', { name: '_serf_ping', filterNodes: [], filterTags: {}, timeout: 500 })).toBe(204)
-  await until('its deadline', () => Date.now() > (cluster.state.queries[0]?.deadline ?? Infinity))
-  expect(await send('event', { name: 'afterwards', coalesce: false })).toBe(204)
-  await event(page, 'afterwards').waitFor()
-  expect(agent.log).not.toContain('Failed to stream query')
+needs('unix').it.concurrent(
+  'a frozen agent counts as down within seconds, and does nothing later',
+  async () => {
+    await using agent = await SerfAgent.start({ name: API })
+    await using dashboard = await dashboardOf(agent, { page: built(), allow: ['event', 'query'] })
+    await using page = await open(dashboard.url)
+    await member(page, API).waitFor()
+    const { cluster, url } = dashboard
+    const send = (action: string, body: object) =>
+      post(url + action, { payload: '', ...body }).then(({ status }) => status)
+    // The agent would log an error at the deadline if the connection were gone by then.
+    expect(await send('query', { name: '_serf_ping', filterNodes: [], filterTags: {}, timeout: 500 })).toBe(
+      204,
+    )
+    await until('its deadline', () => Date.now() > (cluster.state.queries[0]?.deadline ?? Infinity))
+    expect(await send('event', { name: 'afterwards', coalesce: false })).toBe(204)
+    await event(page, 'afterwards').waitFor()
+    expect(agent.log).not.toContain('Failed to stream query')
 
-  await agent.freeze()
-  const late = send('event', { name: 'too-late', coalesce: false })
-  await until('it is down', () => cluster.state.connection.status === 'reconnecting', 6_000)
-  expect(await textOf(`${url}metrics`)).not.toContain('serf_members')
-  expect(await page.locator('.problem').innerText()).toMatch(
-    /^prod-\S+ at \S+ does not answer\..* Last updated/,
-  )
-  expect([await late, await send('event', { name: 'too-late', coalesce: false })]).toEqual([502, 503])
-  agent.signal('SIGCONT')
-  await page.locator('[data-word=Connected]').waitFor()
-  expect(await send('event', { name: 'in-time', coalesce: false })).toBe(204)
-  await event(page, 'in-time').waitFor()
-  expect(agent.log).not.toContain('too-late')
-})
+    await agent.freeze()
+    const late = send('event', { name: 'too-late', coalesce: false })
+    await until('it is down', () => cluster.state.connection.status === 'reconnecting', 6_000)
+    expect(await textOf(`${url}metrics`)).not.toContain('serf_members')
+    expect(await page.locator('.problem').innerText()).toMatch(
+      /^prod-\S+ at \S+ does not answer\..* Last updated/,
+    )
+    expect([await late, await send('event', { name: 'too-late', coalesce: false })]).toEqual([502, 503])
+    agent.signal('SIGCONT')
+    await page.locator('[data-word=Connected]').waitFor()
+    expect(await send('event', { name: 'in-time', coalesce: false })).toBe(204)
+    await event(page, 'in-time').waitFor()
+    expect(agent.log).not.toContain('too-late')
+  },
+)
 
 it.concurrent.each([
   ['without a key', 'rpc', /asks for a key.*--auth-key-file/],

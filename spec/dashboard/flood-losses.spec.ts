@@ -4,6 +4,7 @@ import { FloodLosses } from '../../examples/dashboard/server/flood-losses'
 import { turn } from '../support/time/turn'
 import { until } from '../support/time/until'
 import { dashboardOf } from './dashboard'
+import { needs } from '../support/run/needs'
 
 afterEach(() => jest.useRealTimers())
 
@@ -13,7 +14,8 @@ const events = (from: number, to: number, fields: object = {}) =>
     (_, index) => ({ type: 'user', ltime: from + index, coalesce: false, ...fields }) as UserEvent,
   )
 
-it('the dashboard shows a gap if a flood loses events, and the log has moved on', async () => {
+// Windows can take over a write of any size, so one flood does not fill its socket.
+needs('unix').it('the dashboard shows a gap if a flood loses events, and the log has moved on', async () => {
   await using agent = await TestAgent.start({ userEventSizeLimit: 100_000 })
   await using dashboard = await dashboardOf(agent)
   const { cluster } = dashboard

@@ -16,6 +16,7 @@ import { historyFileOf } from '../../examples/dashboard/server/history-file'
 import type { State } from '../../examples/dashboard/state'
 import { until } from '../support/time/until'
 import { API, CLUSTER, dashboardOf, DB, WEB_1 } from './dashboard'
+import { needs } from '../support/run/needs'
 
 const HOUR = 3_600_000
 const EVENT = { id: 1, at: 1, type: 'user', names: ['of-old'], ltime: 1, payload: { text: '' } }
@@ -49,7 +50,7 @@ async function stateWith(history: string): Promise<State> {
   return cluster.state
 }
 
-it('keeps the events, and since when a member has failed, in a file that only the user can read', async () => {
+it('keeps the events, and since when a member has failed', async () => {
   const history = join(folder, 'state', 'agent.jsonl')
   await using agent = await TestAgent.start(CLUSTER)
   await using first = await dashboardOf(agent, { history })
@@ -59,7 +60,6 @@ it('keeps the events, and since when a member has failed, in a file that only th
   agent.fail(DB)
   await until('both events', () => first.cluster.state.events.length === 2)
   await first.close()
-  expect(statSync(history).mode & 0o777).toBe(0o600)
   expect(readdirSync(join(folder, 'state'))).toEqual(['agent.jsonl'])
 
   await using second = await dashboardOf(agent, { history })
@@ -72,6 +72,11 @@ it('keeps the events, and since when a member has failed, in a file that only th
   const failed = ({ members }: State) => members.filter(({ status }) => status === 'failed')
   expect(failed(cluster.state)).toEqual(failed(first.cluster.state))
   expect(failed(cluster.state)).toMatchObject([{ name: DB, sinceAtLeast: false }])
+})
+
+needs('unix').it('makes a file that only the user can read', async () => {
+  await stateWith(file)
+  expect(statSync(file).mode & 0o777).toBe(0o600)
 })
 
 it('reads the file of an earlier version, which has no members', async () => {
@@ -120,7 +125,7 @@ it.each(['my notes\n', '{"agent":"007","mission":"secret"}\n', '[]'])(
   },
 )
 
-it('runs with a warning if its path is a link or a folder, or cannot be written', async () => {
+needs('unix').it('runs with a warning if its path is a link or a folder, or cannot be written', async () => {
   symlinkSync('elsewhere', file)
   mkdirSync(join(folder, 'folder'))
   writeFileSync(join(folder, 'plain'), '')

@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdtempSync, rmdirSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import fc from 'fast-check'
@@ -11,11 +11,12 @@ import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
 import { valueOf } from '../support/observe/values'
+import { needs } from '../support/run/needs'
 import { runFolder } from '../support/run/run-folder'
 import { until } from '../support/time/until'
 import { API, dashboardOf, WEB_1 } from './dashboard'
 
-const FOR_ALL = { config: { event_handlers: ['cat'] } }
+const FOR_ALL = { config: { event_handlers: ['exit 0'] } }
 const MISSING = 'dashboard: lines may be missing here'
 
 const fire = (agent: SerfAgent, name: string, payload = '') =>
@@ -133,7 +134,7 @@ it.concurrent('asks each new connection for its scripts', async () => {
   ).toEqual([undefined, { text: 'v1' }])
 })
 
-it.concurrent('does not count the old events that a restarted agent logs again', async () => {
+needs('unix').it.concurrent('does not count the old events that a restarted agent logs again', async () => {
   const [first, second] = await startCluster({ name: API, ...FOR_ALL }, { name: WEB_1 })
   if (!first || !second) throw new Error('no agents')
   await using other = second
@@ -173,9 +174,10 @@ it.concurrent('after a failover, it does not count the events in the log of the 
 
 it.concurrent('after a failover, the events that were waiting for a script are new', async () => {
   const folder = mkdtempSync(join(runFolder(), 'hold-'))
-  const script = `user=while test -d ${folder}; do sleep 0.05; done`
-  const config = { event_handlers: [script] }
-  const [first, second] = await startCluster({ name: API, config }, { name: WEB_1, config })
+  const script = join(folder, 'hold.cjs')
+  writeFileSync(script, "setInterval(() => require('node:fs').existsSync('hold.cjs') || process.exit(), 50)")
+  const options = { config: { event_handlers: ['user=node hold.cjs'] }, cwd: folder }
+  const [first, second] = await startCluster({ name: API, ...options }, { name: WEB_1, ...options })
   if (!first || !second) throw new Error('no agents')
   await using other = second
   await using dashboard = await connected([first, other])
@@ -184,7 +186,7 @@ it.concurrent('after a failover, the events that were waiting for a script are n
   await fire(other, 'waiting')
   await first.stop()
   await shows(dashboard, 'gap replaced')
-  rmdirSync(folder)
+  rmSync(script)
   await until('the next event', () => rows(dashboard).length === 3)
   expect(rows(dashboard)).toEqual(['user running', 'gap replaced', 'user waiting'])
 })
@@ -254,9 +256,9 @@ it.concurrent('shows all equal lines, and marks the place if the agent logs more
 
 it.concurrent.each([
   ['no gap without a script', [], []],
-  ['no gap beside a script for member events', ['member-failed=true'], []],
-  ['a gap beside a script for queries', ['query:restart=true'], ['gap skipped']],
-  ['a gap beside a script for user events', ['user:deploy=true'], ['gap skipped']],
+  ['no gap beside a script for member events', ['member-failed=exit 0'], []],
+  ['a gap beside a script for queries', ['query:restart=exit 0'], ['gap skipped']],
+  ['a gap beside a script for user events', ['user:deploy=exit 0'], ['gap skipped']],
 ])('when a burst of events scrolls the log, it shows %s', async (_, event_handlers, gaps) => {
   await using agent = await SerfAgent.start({ name: API, config: { event_handlers } })
   // The dashboard must not visit the log during the burst, however slow this machine is.

@@ -5,10 +5,12 @@ import { join, resolve } from 'node:path'
 import { TestAgent } from 'serfx/testing'
 import { freePort } from '../support/agents/free-port'
 import { until } from '../support/time/until'
+import { needs } from '../support/run/needs'
+import { npmRun } from '../support/run/npm-script'
 
 const ROOT = resolve(__dirname, '../..')
 
-it("the README's command installs the build tools first, and stops if packing fails", () => {
+needs('unix').it("the README's command installs the build tools first, and stops if packing fails", () => {
   const readme = readFileSync(join(ROOT, 'examples/dashboard/README.md'), 'utf8')
   const [command = ''] = /^.*npm install --global.*$/m.exec(readme) ?? []
   const npm = 'npm() { echo "$1" >&2; [ "$1" != pack ]; }'
@@ -16,61 +18,77 @@ it("the README's command installs the build tools first, and stops if packing fa
   expect(result).toMatchObject({ status: 1, stderr: 'ci\npack\n' })
 })
 
-it('the package needs no other one, shows an agent or a demo cluster, and ends when it is told to', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'serfx-dashboard-'))
-  execFileSync('npm', ['pack', '--silent', './examples/dashboard', '--pack-destination', folder], {
-    cwd: ROOT,
-  })
-  const [packed = ''] = readdirSync(folder)
-  writeFileSync(join(folder, 'package.json'), '{}')
-  execFileSync('npm', ['install', '--silent', '--offline', '--no-audit', `./${packed}`], { cwd: folder })
-  const start = (...args: string[]) => {
-    const program = spawn(join(folder, 'node_modules/.bin/serfx-dashboard'), args, {
-      cwd: folder,
-      env: { ...process.env, XDG_STATE_HOME: folder },
-      stdio: ['ignore', 'pipe', 'pipe'],
+needs('unix').it(
+  'the package needs no other one, shows an agent or a demo cluster, and ends when it is told to',
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'serfx-dashboard-'))
+    execFileSync('npm', ['pack', '--silent', './examples/dashboard', '--pack-destination', folder], {
+      cwd: ROOT,
     })
-    let output = ''
-    for (const stream of [program.stdout, program.stderr])
-      stream.on('data', (text) => (output += String(text)))
-    const ended = new Promise((end) => program.once('exit', end))
-    return {
-      program,
-      ended,
-      printed: (text: RegExp) => until(`it prints ${String(text)}`, () => text.exec(output)?.[0]),
+    const [packed = ''] = readdirSync(folder)
+    writeFileSync(join(folder, 'package.json'), '{}')
+    execFileSync('npm', ['install', '--silent', '--offline', '--no-audit', `./${packed}`], { cwd: folder })
+    const start = (...args: string[]) => {
+      const program = spawn(join(folder, 'node_modules/.bin/serfx-dashboard'), args, {
+        cwd: folder,
+        env: { ...process.env, XDG_STATE_HOME: folder },
+        stdio: ['ignore', 'pipe', 'pipe'],
+      })
+      let output = ''
+      for (const stream of [program.stdout, program.stderr])
+        stream.on('data', (text) => (output += String(text)))
+      const ended = new Promise((end) => program.once('exit', end))
+      return {
+        program,
+        ended,
+        printed: (text: RegExp) => until(`it prints ${String(text)}`, () => text.exec(output)?.[0]),
+      }
     }
-  }
-  await using first = await TestAgent.start({ authKey: 'secret' })
-  await using second = await TestAgent.start({ authKey: 'secret' })
-  writeFileSync(join(folder, 'key'), 'secret')
-  const demo = start('--listen', '127.0.0.1:0')
-  const listen = `127.0.0.1:${await freePort()}`
-  const agents = [first, second].flatMap(({ host, port }) => ['--agent', `${host}:${port}`])
-  const real = start(...agents, '--auth-key-file', 'key', '--listen', listen)
-  try {
-    const demoUrl = await demo.printed(/http:\S+/)
-    await until('the demo cluster', async () =>
-      (await (await fetch(`${demoUrl}metrics`)).text()).includes('serf_members{status="alive"} 60'),
-    )
-    const refused = start('--listen', new URL(demoUrl).host)
-    await refused.printed(/already in use/)
-    expect(await refused.ended).toBe(1)
-    const url = await real.printed(/http:\S+/)
-    expect(await (await fetch(url)).text()).toContain('main.js')
-    expect((await fetch(`${url}main.js`)).status).toBe(200)
-    await until('the agent', async () => (await fetch(`${url}healthz`)).status === 200)
-    for (const agent of [first, second]) {
-      await real.printed(new RegExp(`\\d\\d:\\d\\d:\\d\\d Connected to 127.0.0.1:${agent.port}`))
-      await agent.stop()
+    await using first = await TestAgent.start({ authKey: 'secret' })
+    await using second = await TestAgent.start({ authKey: 'secret' })
+    writeFileSync(join(folder, 'key'), 'secret')
+    const demo = start('--listen', '127.0.0.1:0')
+    const listen = `127.0.0.1:${await freePort()}`
+    const agents = [first, second].flatMap(({ host, port }) => ['--agent', `${host}:${port}`])
+    const real = start(...agents, '--auth-key-file', 'key', '--listen', listen)
+    try {
+      const demoUrl = await demo.printed(/http:\S+/)
+      await until('the demo cluster', async () =>
+        (await (await fetch(`${demoUrl}metrics`)).text()).includes('serf_members{status="alive"} 60'),
+      )
+      const refused = start('--listen', new URL(demoUrl).host)
+      await refused.printed(/already in use/)
+      expect(await refused.ended).toBe(1)
+      const url = await real.printed(/http:\S+/)
+      expect(await (await fetch(url)).text()).toContain('main.js')
+      expect((await fetch(`${url}main.js`)).status).toBe(200)
+      await until('the agent', async () => (await fetch(`${url}healthz`)).status === 200)
+      for (const agent of [first, second]) {
+        await real.printed(new RegExp(`\\d\\d:\\d\\d:\\d\\d Connected to 127.0.0.1:${agent.port}`))
+        await agent.stop()
+      }
+      await real.printed(/ECONNREFUSED.*Check whether Serf runs/)
+      demo.program.kill('SIGINT')
+      real.program.kill('SIGTERM')
+      expect([await demo.ended, await real.ended]).toEqual([130, 143])
+      expect(readdirSync(join(folder, 'serfx-dashboard'))).toHaveLength(1)
+    } finally {
+      demo.program.kill('SIGKILL')
+      real.program.kill('SIGKILL')
+      rmSync(folder, { recursive: true })
     }
-    await real.printed(/ECONNREFUSED.*Check whether Serf runs/)
-    demo.program.kill('SIGINT')
-    real.program.kill('SIGTERM')
-    expect([await demo.ended, await real.ended]).toEqual([130, 143])
-    expect(readdirSync(join(folder, 'serfx-dashboard'))).toHaveLength(1)
-  } finally {
-    demo.program.kill('SIGKILL')
-    real.program.kill('SIGKILL')
-    rmSync(folder, { recursive: true })
-  }
+  },
+)
+
+// In this file, because `npm pack` builds the dashboard in the same folder.
+needs('unix').it.each([
+  ['Ctrl-C', 130],
+  ['SIGINT', 130],
+  ['SIGTERM', 143],
+] as const)('npm run dashboard serves the page, and has ended when npm ends at %s', async (how, status) => {
+  await using npm = npmRun(['dashboard', '--', '--listen', '127.0.0.1:0'])
+  const url = await npm.printed(/http:\S+/)
+  expect(await (await fetch(url)).text()).toContain('main.js')
+  expect(await npm.stop(how)).toBe(status)
+  await expect(fetch(url)).rejects.toThrow()
 })

@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
-import { tmpdir } from 'node:os'
+import { devNull, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { TestAgent } from 'serfx/testing'
 import { nextAgent, seesBetter } from '../../examples/dashboard/failover'
@@ -237,7 +237,7 @@ describe('the command line', () => {
     [['--allow', 'reboot'], /--allow takes query, event, join, force-leave, leave, dismiss, not "reboot"/],
     [['--auth-key-file', '/nowhere'], /--auth-key-file needs --agent/],
     [['--agent', 'h:1', '--auth-key-file', '/nowhere'], /ENOENT.*nowhere/],
-    [['--agent', 'h:1', '--auth-key-file', '/dev/null'], /must hold the rpc_auth/],
+    [['--agent', 'h:1', '--auth-key-file', devNull], /must hold the rpc_auth/],
     [['--colour'], /--colour(.|\n)*--agent HOST:PORT/],
   ])('refuses %j', (args, message) => {
     expect(() => readOptions(args)).toThrow(message)

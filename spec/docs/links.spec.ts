@@ -56,6 +56,6 @@ test('the declarations of the package link to pages that are in it', () => {
         relative(root, join(dist, dirname(name), link)),
       ),
     )
-  expect(links).toContain('docs/reliability.md')
+  expect(links).toContain(join('docs', 'reliability.md'))
   expect(links.filter((link) => !pages.includes(link) || dirname(link) !== 'docs')).toEqual([])
 })

@@ -1,18 +1,17 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { TestAgent } from 'serfx/testing'
 import { replaced } from '../support/hosts/manual'
-import { packedFolder } from '../support/run/packed'
+import { copyPackages, packedFolder } from '../support/run/packed'
 import { withoutSerf } from '../support/run/processes'
 import { snippets } from '../support/run/snippets'
 import { until } from '../support/time/until'
 
 const root = join(__dirname, '../..')
 const folder = mkdtempSync(join(packedFolder(), 'manual-'))
-mkdirSync(join(folder, 'node_modules'))
-symlinkSync(join(root, 'node_modules/zod'), join(folder, 'node_modules/zod'), 'junction')
+copyPackages(folder, ['zod'])
 
 /** Saves the program of the manual that has this name in a comment. */
 function save(name: string, edit = (code: string) => code): string {
@@ -79,8 +78,8 @@ it('every-node.mjs does not take the output of another script for a success', as
 })
 
 it.each([
-  ['succeeds', "'echo', ['disk ok']", /^disk ok\n$/],
-  ['fails', "'sh', ['-c', 'echo disk ok; exit 2']", /^failed: /],
+  ['succeeds', `'node', ['-p', '"disk ok"']`, /^disk ok\n$/],
+  ['fails', `'node', ['-p', 'process.exitCode = 2; "disk ok"']`, /^failed: /],
   ['is missing', "'./no-such-program', []", /^failed: .*ENOENT/],
 ])('disk.mjs answers and keeps running if its command %s', async (_, command, answer) => {
   await using agent = await TestAgent.start({ queryTimeout: 20_000 })

@@ -24,7 +24,7 @@ beforeAll(async () => {
   mkdirSync(folder, { recursive: true })
   for (const { file, code } of all) writeFileSync(join(folder, file), code)
   const handlers = [
-    'query:kernel=uname -sr',
+    'query:kernel=echo Linux 6.1',
     'query:load=echo 0.7',
     'query:backup=echo success',
     'query:memory=echo {}',

@@ -1,9 +1,15 @@
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, readdirSync } from 'node:fs'
 import { connect } from 'node:net'
+import { join } from 'node:path'
 import { createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { PARTS } from '../../examples/demo/parts'
 import { valueOf } from '../support/observe/values'
+import { needs } from '../support/run/needs'
+import { npmRun } from '../support/run/npm-script'
 import { Program } from '../support/run/program'
+import { runFolder } from '../support/run/run-folder'
 
 /** The ports that its first line names, of which nobody may listen on any once it has ended. */
 const agentPorts = (output: string) => [...output.matchAll(/ at (\d+)/g)].map(([, port]) => Number(port))
@@ -63,7 +69,7 @@ describe('demo.ts', () => {
     expect(lines && (await valueOf(lines))).toEqual(['ada answers HELLO number 1'])
   })
 
-  it.each([
+  needs('unix').it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
   ] as const)('leaves none behind on %s', async (signal, status) => {
@@ -74,4 +80,17 @@ describe('demo.ts', () => {
     await expectNoAgents(program.stdout)
     expect(program.stderr).toBe('')
   })
+})
+
+needs('unix').it.each([
+  ['Ctrl-C', 130],
+  ['SIGTERM', 143],
+] as const)('npm run demo leaves neither agents nor their folders behind at %s', async (how, status) => {
+  const TMPDIR = mkdtempSync(join(runFolder(), 'demo-'))
+  execFileSync(process.env['SERF_BIN'] ?? 'serf', ['version']) // Otherwise the demo would try to install Serf.
+  await using npm = npmRun(['demo'], { TMPDIR })
+  const firstLine = await npm.printed(/^3 × .*\n/m)
+  expect(await npm.stop(how)).toBe(status)
+  await expectNoAgents(firstLine)
+  expect(readdirSync(TMPDIR).filter((name) => name.startsWith('serfx-'))).toEqual([])
 })

@@ -4,13 +4,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ask, askUntilAnswered } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
+import { needs } from '../support/run/needs'
 import { Program } from '../support/run/program'
+import { scriptCommand } from '../support/run/script-command'
 import { until } from '../support/time/until'
 
 /** An agent that starts this example for a query. */
 const startAgent = (query: string, file: string, env: Record<string, string> = {}) => {
-  const handler = `${query}=${join(__dirname, '../../examples', file)}`
-  return SerfAgent.start({ config: { event_handlers: [handler] }, env })
+  const config = { event_handlers: [`${query}=${scriptCommand(file)}`] }
+  return SerfAgent.start({ config, env, cwd: join(__dirname, '../../examples') })
 }
 
 it.each([
@@ -43,7 +45,7 @@ it('resident-handler.ts answers over its connection, and connects again to an ag
   expect(program.stderr).toMatch(/^(not answered: respond: .*\n)+$/)
 })
 
-it('job-handler.mjs starts, checks, kills and reaps its job', async () => {
+needs('unix').it('job-handler.mjs starts, checks, kills and reaps its job', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'serfx-job-'))
   await using agent = await startAgent('query:bash_test', 'job-handler.mjs', { JOB_FOLDER: folder })
   const control = (command: string) => askUntilAnswered(agent, 'bash_test', command)

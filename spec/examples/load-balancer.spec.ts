@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { replaceConfig } from '../../examples/load-balancer/config-file'
 import { haproxyConfig } from '../../examples/load-balancer/haproxy-config'
+import { needs } from '../support/run/needs'
 import { Program } from '../support/run/program'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
@@ -38,8 +39,10 @@ describe('load-balancer.ts', () => {
     const config = join(folder, 'haproxy.cfg')
     const reloaded = join(folder, 'reloaded.cfg')
     await using balancer = await SerfAgent.start({ name: 'balancer' })
-    const args = ['--config', config, '--debounce', '200', '--reload', `cp ${config} ${reloaded}`]
-    await using program = Program.example('load-balancer.ts', args, { agent: balancer })
+    const copy = 'node -e fs.copyFileSync(process.env.CONFIG,process.env.RELOADED)'
+    const args = ['--config', config, '--debounce', '200', '--reload', copy]
+    const env = { CONFIG: config, RELOADED: reloaded }
+    await using program = Program.example('load-balancer.ts', args, { agent: balancer, env })
     await program.printed('no web server is known')
     expect(readdirSync(folder)).toEqual([])
 
@@ -88,7 +91,7 @@ describe('load-balancer.ts', () => {
     expect(readdirSync(folder)).toEqual(['haproxy.cfg'])
   })
 
-  it('replaces a file behind a link, and keeps its owner and mode', async () => {
+  needs('unix').it('replaces a file behind a link, and keeps its owner and mode', async () => {
     const [config, link] = [join(folder, 'haproxy.cfg'), join(folder, 'link.cfg')]
     writeFileSync(config, 'old')
     chmodSync(config, 0o640)

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { createClient, ofQuery, respond } from 'serfx'
 import { showProgress } from '../../examples/rolling-deploy/show-progress'
 import { type Agent, agentKinds, serfAgent, stopAll } from '../support/agents/agents'
+import { needs } from '../support/run/needs'
 import { Program } from '../support/run/program'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { valueOf } from '../support/observe/values'
@@ -135,12 +136,13 @@ describe('rolling-deploy.ts', () => {
   })
 })
 
-it('deploy-handler.mjs deploys on a node, and refuses what is no version', async () => {
-  const handler = join(__dirname, '../../examples/deploy-handler.mjs')
+// The example runs Unix's `echo` in place of an installation.
+needs('unix').it('deploy-handler.mjs deploys on a node, and refuses what is no version', async () => {
   await using agent = await SerfAgent.start({
     name: 'web-1',
     tags: { role: 'web' },
-    config: { event_handlers: [`query:deploy=${handler}`] },
+    config: { event_handlers: ['query:deploy=./deploy-handler.mjs'] },
+    cwd: join(__dirname, '../../examples'),
   })
   await using program = Program.example('rolling-deploy.ts', ['v7.1', '--wave', 'role=web'], { agent })
   expect((await program.succeeded()).at(-1)).toBe('v7.1 is deployed')

@@ -5,6 +5,7 @@ import { runService } from '../../examples/service/run-service'
 import { memberOf } from '../support/agents/member-of'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
+import { needs } from '../support/run/needs'
 import { Program } from '../support/run/program'
 import { until } from '../support/time/until'
 
@@ -64,7 +65,7 @@ describe('service.ts', () => {
     expect(own.error).toBeUndefined()
   })
 
-  it('goes on when an answer is too large', async () => {
+  needs('unix').it('goes on when an answer is too large', async () => {
     await using agent = await TestAgent.start({ name: 'one' })
     await using program = Program.example('service.ts', ['a'.repeat(2_000)], { agent: at(agent) })
     await program.printed('tasks of this node: ')
@@ -75,18 +76,21 @@ describe('service.ts', () => {
     expect(program.lines.at(-1)).toBe('stopped')
   })
 
-  it('runs as a program until it is told to stop, and stops in order when it is told twice', async () => {
-    await using agent = await TestAgent.start({ name: 'one' })
-    await using program = Program.example('service.ts', ['mails', 'reports'], { agent: at(agent) })
-    await program.printed('tasks of this node: mails, reports')
-    agent.faults.next('tags').delay(300)
-    const stopping = valueOf(agent.requests$.pipe(first(({ command }) => command === 'tags')))
-    program.signal('SIGTERM')
-    await stopping
-    program.signal('SIGTERM')
-    expect(await program.ended()).toBe(0)
-    expect(program.lines.at(-1)).toBe('stopped')
-  })
+  needs('unix').it(
+    'runs as a program until it is told to stop, and stops in order when it is told twice',
+    async () => {
+      await using agent = await TestAgent.start({ name: 'one' })
+      await using program = Program.example('service.ts', ['mails', 'reports'], { agent: at(agent) })
+      await program.printed('tasks of this node: mails, reports')
+      agent.faults.next('tags').delay(300)
+      const stopping = valueOf(agent.requests$.pipe(first(({ command }) => command === 'tags')))
+      program.signal('SIGTERM')
+      await stopping
+      program.signal('SIGTERM')
+      expect(await program.ended()).toBe(0)
+      expect(program.lines.at(-1)).toBe('stopped')
+    },
+  )
 })
 
 const at = ({ host, port }: TestAgent) => ({ host, port, authKey: undefined })

@@ -5,6 +5,7 @@ import { TestAgent } from 'serfx/testing'
 import { type Agent, agentKinds, serfAgent, stopAll } from '../support/agents/agents'
 import { opened } from '../support/agents/opened'
 import { listening } from '../support/observe/recording'
+import { needs } from '../support/run/needs'
 import { Program } from '../support/run/program'
 
 const [{ startCluster } = serfAgent] = agentKinds
@@ -100,7 +101,7 @@ describe('the short programs', () => {
   })
 })
 
-it('http-by-name.ts prints which member has answered, or why none has', async () => {
+needs('linux').it('http-by-name.ts prints which member has answered, or why none has', async () => {
   await using agent = await TestAgent.start({
     members: [{ name: 'api-1', addr: '127.0.0.21', tags: { role: 'api' } }],
   })
@@ -116,20 +117,27 @@ it('http-by-name.ts prints which member has answered, or why none has', async ()
   server.close()
 })
 
-it('http-by-name.ts goes on after a request that hangs, and after a response that is cut off', async () => {
-  await using agent = await TestAgent.start({ members: [{ name: 'api-1', addr: '127.0.0.24' }] })
-  let requests = 0
-  const server = createServer((_, response) => {
-    if (++requests === 2) response.write('half', () => response.socket?.end())
-    if (requests === 3) response.end('ok')
-  }).listen(0, '127.0.0.24')
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
-  const options = { agent: { host: agent.host, port: agent.port, authKey: undefined } }
-  await using program = Program.example('http-by-name.ts', [`http://api-1.node.serf:${port}/`, '3'], options)
-  expect(await program.ended().finally(() => server.close())).toBe(1)
-  expect(program.lines).toEqual([expect.stringContaining('aborted'), '127.0.0.24 200', '127.0.0.24 200'])
-})
+needs('linux').it(
+  'http-by-name.ts goes on after a request that hangs, and after a response that is cut off',
+  async () => {
+    await using agent = await TestAgent.start({ members: [{ name: 'api-1', addr: '127.0.0.24' }] })
+    let requests = 0
+    const server = createServer((_, response) => {
+      if (++requests === 2) response.write('half', () => response.socket?.end())
+      if (requests === 3) response.end('ok')
+    }).listen(0, '127.0.0.24')
+    await once(server, 'listening')
+    const { port } = server.address() as AddressInfo
+    const options = { agent: { host: agent.host, port: agent.port, authKey: undefined } }
+    await using program = Program.example(
+      'http-by-name.ts',
+      [`http://api-1.node.serf:${port}/`, '3'],
+      options,
+    )
+    expect(await program.ended().finally(() => server.close())).toBe(1)
+    expect(program.lines).toEqual([expect.stringContaining('aborted'), '127.0.0.24 200', '127.0.0.24 200'])
+  },
+)
 
 it('members.ts puts an IPv6 address in brackets', async () => {
   await using agent = await TestAgent.start({ members: [{ name: 'six', addr: 'fd00::1', port: 7946 }] })
@@ -138,7 +146,7 @@ it('members.ts puts an IPv6 address in brackets', async () => {
   expect((await program.succeeded()).join('\n')).toMatch(/^six +\[fd00::1\]:7946 +alive/m)
 })
 
-it('http-by-name.ts names each member if all of them refuse the connection', async () => {
+needs('linux').it('http-by-name.ts names each member if all of them refuse the connection', async () => {
   const members = ['127.0.0.22', '127.0.0.23'].map((addr) => ({ name: addr, addr, tags: { role: 'api' } }))
   await using agent = await TestAgent.start({ members })
   // The agent has this port on 127.0.0.1 only, so no other program can listen at it on all addresses.

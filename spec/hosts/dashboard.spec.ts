@@ -7,6 +7,9 @@ import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
 import { Network } from '../support/hosts/network'
 import { until } from '../support/time/until'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

@@ -3,6 +3,9 @@ import { allAlive, serfMembers, startAgent, startCluster } from '../support/host
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { fromManual, withPathsOf } from '../support/hosts/manual'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

@@ -1,6 +1,9 @@
 import { SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { gatherOn, lossyCluster } from '../support/hosts/lossy-gather'
 import { until } from '../support/time/until'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

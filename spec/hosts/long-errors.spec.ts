@@ -4,6 +4,9 @@ import { startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { fromManual, replaced } from '../support/hosts/manual'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

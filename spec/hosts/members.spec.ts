@@ -3,6 +3,9 @@ import { serfMembers, startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Family, Host } from '../support/hosts/host'
 import type { Network } from '../support/hosts/network'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

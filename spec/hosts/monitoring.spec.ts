@@ -12,7 +12,10 @@ import {
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Family, Host } from '../support/hosts/host'
 import { fromManual, replaced, runFromManual, withPathsOf } from '../support/hosts/manual'
+import { needs } from '../support/run/needs'
 import { pages } from '../support/run/snippets'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

@@ -2,6 +2,9 @@ import { startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { type NginxSettings, startNginx } from '../support/hosts/nginx'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

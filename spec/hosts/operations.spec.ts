@@ -18,6 +18,9 @@ import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
 import { fromManual, replaced, runFromManual, withPathsOf } from '../support/hosts/manual'
 import type { Network } from '../support/hosts/network'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

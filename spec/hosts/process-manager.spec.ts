@@ -5,6 +5,9 @@ import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { compileExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
 import { fromManual, replaced } from '../support/hosts/manual'
+import { needs } from '../support/run/needs'
+
+const { it, describe } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

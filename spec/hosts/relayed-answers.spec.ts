@@ -1,5 +1,8 @@
 import { startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

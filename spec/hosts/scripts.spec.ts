@@ -5,6 +5,9 @@ import { DEADLINE, eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { fromManual } from '../support/hosts/manual'
 import { Network } from '../support/hosts/network'
 import { until } from '../support/time/until'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

@@ -3,6 +3,9 @@ import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
 import { runFromManual } from '../support/hosts/manual'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 

@@ -12,6 +12,7 @@ import { thrown } from '../support/observe/thrown'
 import { virtualClient } from '../support/peers/virtual-client'
 import { settle } from '../support/time/settle'
 import { until } from '../support/time/until'
+import { needs } from '../support/run/needs'
 
 const api = { role: 'api' }
 let agent: TestAgent
@@ -65,21 +66,24 @@ describe('HTTP with lookup', () => {
       }).once('error', reject)
     })
 
-  it('spreads the load, and leaves out a member whose port is closed or that has failed', async () => {
-    const port = await serve('127.0.0.11', '127.0.0.12')
-    const answers = await Promise.all(Array.from({ length: 60 }, () => fetched('api.role.serf', port)))
-    expect(new Set(answers)).toEqual(new Set(['127.0.0.11', '127.0.0.12']))
-    agent.fail('api-1')
-    await until('it is left out', async () => !(await addresses('api.role.serf')).includes('127.0.0.11'))
-    for (let count = 0; count < 20; count++) expect(await fetched('api.role.serf', port)).toBe('127.0.0.12')
-  })
+  needs('linux').it(
+    'spreads the load, and leaves out a member whose port is closed or that has failed',
+    async () => {
+      const port = await serve('127.0.0.11', '127.0.0.12')
+      const answers = await Promise.all(Array.from({ length: 60 }, () => fetched('api.role.serf', port)))
+      expect(new Set(answers)).toEqual(new Set(['127.0.0.11', '127.0.0.12']))
+      agent.fail('api-1')
+      await until('it is left out', async () => !(await addresses('api.role.serf')).includes('127.0.0.11'))
+      for (let count = 0; count < 20; count++) expect(await fetched('api.role.serf', port)).toBe('127.0.0.12')
+    },
+  )
 
   it('reaches a member over IPv6, and a host that is not a member', async () => {
     expect(await fetched('six.node.serf', await serve('::1'))).toBe('::1')
     expect(await fetched('localhost', await serve('127.0.0.1'))).toBe('127.0.0.1')
   })
 
-  it('asks the agent once for hundreds of requests', async () => {
+  needs('linux').it('asks the agent once for hundreds of requests', async () => {
     const port = await serve('127.0.0.11', '127.0.0.12', '127.0.0.13')
     const commands: string[] = []
     agent.requests$.subscribe(({ command }) => commands.push(command))

@@ -65,7 +65,7 @@ describe.each(agentKinds)('join, on $kind', ({ start }) => {
       valueOf(joiner.stats()),
     ])
     expect(refusal).toMatchObject({ code: 'AGENT_ERROR', command: 'join', body: 0 })
-    expect(refusal.message).toMatch(/2 errors occurred[^]*connection refused/)
+    expect(refusal.message).toMatch(/2 errors occurred[^]*([Cc]onnection refused|actively refused)/)
     expect(stats.agent.name).toBe('joiner')
   })
 

@@ -1,17 +1,13 @@
-import { execFile, execFileSync } from 'node:child_process'
+import { buildSync } from 'esbuild'
+import { execFile } from 'node:child_process'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { needs } from '../support/run/needs'
 import { packedFolder } from '../support/run/packed'
 
 const root = join(__dirname, '../..')
 const programs = join(root, 'spec/fixtures/programs')
-const PRINTED = {
-  cluster: 'FOO v1 here\n',
-  raw: 'here\n',
-  handler: 'FOO',
-  job: 'success finished 3 success\n',
-}
 
 /** What a program prints where there is no node_modules. */
 function outputOf(file: string): Promise<string> {
@@ -33,19 +29,29 @@ describe('a bundle of esbuild that runs without node_modules', () => {
   })
   afterAll(() => rmSync(empty, { recursive: true }))
 
-  it.each(['esm', 'cjs'])('does as %s what the package does', async (format) => {
+  async function expectBundles(format: 'esm' | 'cjs', expected: Record<string, string>): Promise<void> {
     const extension = format === 'esm' ? 'mjs' : 'cjs'
-    const names = Object.keys(PRINTED)
-    const entries = names.map((name) => `${name}.mjs`)
-    const flags = ['--bundle', '--platform=node', '--log-level=warning', `--format=${format}`]
-    const out = [`--outdir=${empty}`, `--out-extension:.js=.${extension}`]
-    const complaints = execFileSync(join(root, 'node_modules/.bin/esbuild'), [...entries, ...flags, ...out], {
-      cwd: packedFolder(),
-      encoding: 'utf8',
+    const names = Object.keys(expected)
+    const { warnings } = buildSync({
+      absWorkingDir: packedFolder(),
+      entryPoints: names.map((name) => `${name}.mjs`),
+      bundle: true,
+      platform: 'node',
+      format,
+      outdir: empty,
+      outExtension: { '.js': `.${extension}` },
     })
-    expect(complaints).toBe('')
+    expect(warnings).toEqual([])
 
     const printed = await Promise.all(names.map((name) => outputOf(join(empty, `${name}.${extension}`))))
-    expect(Object.fromEntries(names.map((name, index) => [name, printed[index]]))).toEqual(PRINTED)
-  })
+    expect(Object.fromEntries(names.map((name, index) => [name, printed[index]]))).toEqual(expected)
+  }
+
+  const FORMATS = ['esm', 'cjs'] as const
+  it.each(FORMATS)('does as %s what the package does', (format) =>
+    expectBundles(format, { cluster: 'FOO v1 here\n', raw: 'here\n', handler: 'FOO' }),
+  )
+  needs('unix').it.each(FORMATS)('runs a job as %s', (format) =>
+    expectBundles(format, { job: 'success finished 3 success\n' }),
+  )
 })

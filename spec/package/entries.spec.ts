@@ -1,8 +1,8 @@
-import { execFile, execFileSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { packedFolder } from '../support/run/packed'
+import { packedFolder, packListing } from '../support/run/packed'
 
 const run = promisify(execFile)
 const entries = ['serfx', 'serfx/handler', 'serfx/jobs', 'serfx/testing']
@@ -19,10 +19,11 @@ describe.each(entries)('%s as it is packed', (entry) => {
   const file = entry.replace('/', '-')
 
   it('loads what it may', async () => {
-    // What is a file of a package, by the name of the package; rxjs is a link here, to where it really is.
+    // The names of the packages whose files are loaded.
     const code = `
       require('${entry}')
-      const names = Object.keys(require.cache).map((path) => path.split('/node_modules/')[1]?.split('/')[0])
+      const { sep } = require('node:path')
+      const names = Object.keys(require.cache).map((path) => path.replaceAll(sep, '/').split('/node_modules/')[1]?.split('/')[0])
       console.log(JSON.stringify([...new Set(names)].filter(Boolean)))`
     const loaded = (await inPackedFolder(`${file}-loads.cjs`, code)) as string[]
     const allowed = entry === 'serfx' || entry === 'serfx/testing' ? ['serfx', 'rxjs'] : ['serfx']
@@ -36,7 +37,7 @@ it('has one file of declarations an entry, and each declaration the one comment 
   const files = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.d.ts'),
   )
-  expect(files.sort()).toEqual(['handler/index.d.ts', 'index.d.ts', 'jobs/index.d.ts', 'testing/index.d.ts'])
+  expect(files.sort()).toEqual(['handler', '', 'jobs', 'testing'].map((entry) => join(entry, 'index.d.ts')))
   for (const file of files) {
     const text = readFileSync(join(dist, file), 'utf8')
     // The comment of a whole file would stand before that of its first declaration.
@@ -53,5 +54,5 @@ it('is light, with both builds and the manual: under 350 kB to fetch, under 1.2 
     return stats.isFile() ? stats.size : 0
   })
   expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(1_200_000)
-  expect(execFileSync('tar', ['cz', '.'], { cwd: folder }).length).toBeLessThan(350_000)
+  expect(packListing().size).toBeLessThan(350_000)
 })

@@ -2,7 +2,9 @@ import { execFile } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
+import { npm } from '../support/run/npm'
 
 const run = promisify(execFile)
 const root = join(__dirname, '../..')
@@ -36,10 +38,8 @@ it('serfx is built when it is installed from git, without a warning, but not by 
     mkdirSync(app)
     writeFileSync(join(app, 'package.json'), '{ "private": true }')
     const install = ['install', '--offline', '--no-audit', '--no-fund']
-    const [{ stderr }] = await Promise.all([
-      run('npm', [...install, '--allow-git=all', `git+file://${repository}`], { cwd: app }),
-      run('npm', install, { cwd: repository }),
-    ])
+    const { stderr } = npm([...install, '--allow-git=all', `git+${pathToFileURL(repository).href}`], app)
+    npm(install, repository)
     expect(stderr).not.toContain('serfx@')
     expect(readFileSync(join(app, 'node_modules/serfx/dist/index.js'), 'utf8')).toContain('built')
     expect(existsSync(join(repository, 'dist'))).toBe(false)

@@ -2,6 +2,10 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import which from 'which'
+import { needs } from '../support/run/needs'
+
+const { it, describe } = needs('unix')
 
 /** Programs that stand in for Debian's, and write down what changes the machine. */
 const PROGRAMS = {
@@ -12,12 +16,12 @@ const PROGRAMS = {
   install: 'echo "install $*" >>"$CALLS"',
 }
 
-/** Runs scripts/setup with only these programs and `PROGRAMS` in its PATH. */
-function setup(args: string[], programs: Record<string, string> = {}) {
+/** Runs scripts/setup with only these programs and `PROGRAMS` in its PATH. `undefined` leaves one out. */
+function setup(args: string[], programs: Record<string, string | undefined> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'serfx-setup-'))
-  for (const [name, script] of Object.entries({ ...PROGRAMS, ...programs }))
-    writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
-  for (const name of ['mktemp', 'rm', 'sed']) symlinkSync(join('/bin', name), join(folder, name))
+  for (const [name, script] of Object.entries<string | undefined>({ ...PROGRAMS, ...programs }))
+    if (script !== undefined) writeFileSync(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+  for (const name of ['mktemp', 'rm', 'sed']) symlinkSync(which.sync(name), join(folder, name))
   const env = { PATH: folder, CALLS: join(folder, 'calls') }
   writeFileSync(env.CALLS, '')
   const { status, stdout, stderr } = spawnSync(join(__dirname, '../../scripts/setup'), args, {
@@ -51,5 +55,20 @@ describe('on a machine that allows no namespaces', () => {
     const stderr = expect.stringContaining('cannot make namespaces')
     expect(setup([], programs)).toMatchObject({ status: 1, stderr, calls: INSTALL_SERF })
     expect(setup([], { ...programs, serf: '' })).toMatchObject({ status: 1, stderr, calls: [] })
+  })
+})
+
+describe('on macOS', () => {
+  const programs = { 'apt-get': undefined, brew: 'exit 1' }
+
+  it('scripts/setup says what to install with Homebrew, which has no chromium that works', () => {
+    const { status, stderr } = setup([], programs)
+    expect(status).toBe(1)
+    expect(stderr).toContain('brew install serf haproxy shellcheck\n')
+    expect(stderr).toContain('CHROMIUM_BIN')
+  })
+
+  it('scripts/setup does not name Homebrew if only chromium is missing', () => {
+    expect(setup(['chromium'], programs).stderr).toMatch(/^setup: not found: chromium\. For the browser.*\n$/)
   })
 })

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import { packedFolder } from '../support/run/packed'
 
 const root = join(__dirname, '../..')
@@ -9,6 +9,7 @@ const page = readFileSync(join(shipped, 'docs/third-party.md'), 'utf8')
 /** The notices that the build writes for each package that it copies (scripts/build-notices.mjs). */
 const copies = readdirSync(shipped, { recursive: true, encoding: 'utf8' })
   .filter((file) => /\.m?js$/.test(file))
+  .map((file) => file.replaceAll(sep, '/'))
   .flatMap((file) =>
     Array.from(
       readFileSync(join(shipped, file), 'utf8').matchAll(

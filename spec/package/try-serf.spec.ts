@@ -1,7 +1,10 @@
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { needs } from '../support/run/needs'
 import { runFolder } from '../support/run/run-folder'
+
+const { it, describe } = needs('unix')
 
 /** Stands in for Go, which `npm test` must not need. Its latest Serf is 0.11.0, and it has no 0.99.0. */
 const GO = `case "$1 $2" in

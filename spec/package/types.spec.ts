@@ -1,9 +1,13 @@
-import { copyFileSync, mkdirSync, mkdtempSync, symlinkSync } from 'node:fs'
-import { join } from 'node:path'
+import { copyFileSync, mkdtempSync } from 'node:fs'
+import { join, normalize } from 'node:path'
 import type ts from 'typescript'
-import { packedFolder } from '../support/run/packed'
+import { copyPackages, packedFolder } from '../support/run/packed'
 
 const root = join(__dirname, '../..')
+
+/** Whether a file is a program of this spec, or a part of serfx. TypeScript writes `/` on every system. */
+const isOwn = (file: string) =>
+  normalize(file).startsWith(packedFolder()) && !/\/node_modules\/(?!serfx\/)/.test(file)
 
 /** Type-checks files of a folder, and the declarations of the package, as a strict project does. */
 class Compiler {
@@ -32,7 +36,7 @@ class Compiler {
       options,
       host,
     )
-    const own = program.getSourceFiles().filter(({ fileName }) => fileName.startsWith(packedFolder()))
+    const own = program.getSourceFiles().filter(({ fileName }) => isOwn(fileName))
     expect(own.length).toBeGreaterThan(files.length)
     const problems = [
       ...errors,
@@ -61,9 +65,7 @@ describe('the declarations of the package compile', () => {
       copyFileSync(join(root, 'spec/fixtures/types/program.ts'), join(folder, `program.${extension}`))
     for (const name of ['schemas', 'wrappers'])
       copyFileSync(join(root, `spec/fixtures/types/${name}.ts`), join(folder, `${name}.mts`))
-    mkdirSync(join(folder, 'node_modules'))
-    for (const name of ['zod', 'valibot'])
-      symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
+    copyPackages(folder, ['zod', 'valibot'])
   })
 
   it.each([

@@ -4,16 +4,20 @@ import { of, tap } from 'rxjs'
 import { createClient, respond, SerfError } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { z } from 'zod'
-import { agentKinds, stopAll } from '../support/agents/agents'
+import { agentKinds, serfAgent, stopAll } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
 import { failureOf } from '../support/observe/failure'
 import { valueOf, valuesOf } from '../support/observe/values'
 import { TO_FIND_FAILED, until } from '../support/time/until'
+import { needs } from '../support/run/needs'
 
 // A dot in a name must not match any character, and a name may be in Latin-1 (`Müller`).
 const NAMES = [{ name: 'web.1' }, { name: 'web-1' }, { name: 'M\u{10FEFC}ller' }, { name: 'web-3' }] as const
 
-describe.each(agentKinds)('ask and self, $kind', ({ startCluster }) => {
+describe.each(agentKinds)('ask and self, $kind', ({ kind, startCluster }) => {
+  // Only Unix's shell can give a real agent a name in Latin-1.
+  const { it } = kind === serfAgent.kind ? needs('unix') : globalThis
+
   it('get one response of one node, or an error that says why there is none', async () => {
     const agents = await startCluster(...NAMES)
     const [first, second, latin, third] = agents

@@ -20,12 +20,14 @@ async function answerOf(project: () => unknown): Promise<string | undefined> {
   return (await answer)?.text
 }
 
+const TWO_LINES = "console.log('ok'); setTimeout(() => console.log('DOWN'), 100)"
+
 function* endless(): Generator<string> {
   for (;;) yield 'y\n'.repeat(100)
 }
 
 it.each<[string, () => unknown, string | undefined]>([
-  ['the stdout of a child', () => spawn('sh', ['-c', 'echo ok; sleep 0.1; echo DOWN']).stdout, 'ok\nDOWN\n'],
+  ['the stdout of a child', () => spawn(process.execPath, ['-e', TWO_LINES]).stdout, 'ok\nDOWN\n'],
   ['a character in two pieces', () => Readable.from([Buffer.of(0xc3), Buffer.of(0xbc)]), 'ü'],
   ['a promise of a stream', () => Promise.resolve(Readable.from(['a', '', 'b'])), 'ab'],
   ['a ReadableStream', () => Readable.toWeb(Readable.from(['a', 'b'])), 'ab'],

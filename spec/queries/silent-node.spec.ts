@@ -7,6 +7,7 @@ import { failureOf } from '../support/observe/failure'
 import { observe } from '../support/observe/recording'
 import { valueOf, valuesOf } from '../support/observe/values'
 import { until } from '../support/time/until'
+import { needs } from '../support/run/needs'
 
 /** A deadline that no spec sits out. */
 const LONG = 60_000
@@ -62,7 +63,7 @@ describe('a node that says nothing', () => {
     expect(progress.at(-1)?.responses.get('b')?.text).toBe('b')
   })
 
-  it('is reported, and waited for no longer than the limit', async () => {
+  needs('unix').it('is reported, and waited for no longer than the limit', async () => {
     // An answer of b may get lost, and c may be found failed. Then all is asked again.
     const askWhileFrozen = async () => {
       await agentOf('c').freeze()

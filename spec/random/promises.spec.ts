@@ -17,7 +17,7 @@ async function random(
   const child = spawn(process.execPath, [...nodeOptions, '--import', 'tsx', 'spec/random/run.ts', ...args], {
     cwd: root,
     env: withoutSerf(process.env),
-    timeout: 200_000,
+    timeout: 400_000,
   })
   const [stdout, stderr, [status]] = await Promise.all([
     text(child.stdout),
@@ -32,7 +32,7 @@ it('the promises of the manual hold for random calls and faults', async () => {
   if (output.includes('has not happened again')) console.warn(output)
   expect(output).toContain('All promises hold in 350 sequences')
   expect(status).toBe(0)
-}, 240_000)
+}, 440_000)
 
 it.concurrent.each([
   ['fails for an uncaught exception', 'throw new Error("planted")', 1, 'has failed'],

@@ -7,6 +7,7 @@ import { SerfAgent } from '../support/agents/serf-agent'
 import { turn } from '../support/time/turn'
 import { until } from '../support/time/until'
 import { valueOf } from '../support/observe/values'
+import { needs } from '../support/run/needs'
 
 const host = '127.0.0.1'
 const reconnect = { initialDelay: 10, maxDelay: 50 }
@@ -24,43 +25,46 @@ async function fires(client: ReturnType<typeof createClient>, seen: () => number
 }
 
 describe('an agent that is killed', () => {
-  it('during two thousand requests and a stream: reads get their values, writes get an error, the stream goes on', async () => {
-    let agent = await SerfAgent.start()
-    // Reads are sent again until their timeout has passed: on a busy machine an agent takes long to start.
-    using client = createClient({ host, port: agent.port, timeout: 60_000, reconnect })
-    const status = observe(client.status$)
-    const gaps = observe(client.gaps$)
-    const stream = observe(client.stream('user'))
-    await fires(client, () => stream.values.length)
-    const read = () => observe(client.members())
-    const write = () => observe(client.event('x', '', { coalesce: false }))
-    const reads = Array.from({ length: 500 }, read)
-    const writes = Array.from({ length: 500 }, write)
-    await until('replies come in', () => reads.some(({ ended }) => ended))
-    // What is sent to a frozen agent is certainly pending when it is killed. What is not sent yet would wait for the
-    // next one, and a client writes after it has read its sockets.
-    await agent.freeze()
-    reads.push(...Array.from({ length: 500 }, read))
-    writes.push(...Array.from({ length: 500 }, write))
-    await turn()
-    await turn()
-    await agent.stop()
-    expect(reads.filter(({ ended }) => !ended).length).toBeGreaterThanOrEqual(500)
-    agent = await again(agent)
-    await using revived = agent
-    revived.expectAlive()
-    await until('all have ended', () => [...reads, ...writes].every(({ ended }) => ended))
-    expect(reads.filter(({ values, completed }) => completed && values.length === 1)).toHaveLength(1_000)
-    const failed = writes.filter(({ completed }) => !completed)
-    expect(failed.length).toBeGreaterThanOrEqual(500)
-    for (const one of failed) {
-      expect(one).toMatchObject({ values: [], error: { name: 'ConnectionError', code: 'CONNECTION_LOST' } })
-    }
-    await fires(client, () => stream.values.length)
-    expect(stream.error).toBeUndefined()
-    expect(gaps.values).toMatchObject([{ reason: 'reconnected' }])
-    expect(status.values).toEqual(['idle', 'connecting', 'ready', 'reconnecting', 'ready'])
-  })
+  needs('unix').it(
+    'during two thousand requests and a stream: reads get their values, writes get an error, the stream goes on',
+    async () => {
+      let agent = await SerfAgent.start()
+      // Reads are sent again until their timeout has passed: on a busy machine an agent takes long to start.
+      using client = createClient({ host, port: agent.port, timeout: 60_000, reconnect })
+      const status = observe(client.status$)
+      const gaps = observe(client.gaps$)
+      const stream = observe(client.stream('user'))
+      await fires(client, () => stream.values.length)
+      const read = () => observe(client.members())
+      const write = () => observe(client.event('x', '', { coalesce: false }))
+      const reads = Array.from({ length: 500 }, read)
+      const writes = Array.from({ length: 500 }, write)
+      await until('replies come in', () => reads.some(({ ended }) => ended))
+      // What is sent to a frozen agent is certainly pending when it is killed. What is not sent yet would wait for the
+      // next one, and a client writes after it has read its sockets.
+      await agent.freeze()
+      reads.push(...Array.from({ length: 500 }, read))
+      writes.push(...Array.from({ length: 500 }, write))
+      await turn()
+      await turn()
+      await agent.stop()
+      expect(reads.filter(({ ended }) => !ended).length).toBeGreaterThanOrEqual(500)
+      agent = await again(agent)
+      await using revived = agent
+      revived.expectAlive()
+      await until('all have ended', () => [...reads, ...writes].every(({ ended }) => ended))
+      expect(reads.filter(({ values, completed }) => completed && values.length === 1)).toHaveLength(1_000)
+      const failed = writes.filter(({ completed }) => !completed)
+      expect(failed.length).toBeGreaterThanOrEqual(500)
+      for (const one of failed) {
+        expect(one).toMatchObject({ values: [], error: { name: 'ConnectionError', code: 'CONNECTION_LOST' } })
+      }
+      await fires(client, () => stream.values.length)
+      expect(stream.error).toBeUndefined()
+      expect(gaps.values).toMatchObject([{ reason: 'reconnected' }])
+      expect(status.values).toEqual(['idle', 'connecting', 'ready', 'reconnecting', 'ready'])
+    },
+  )
 
   it('during a query: the query errors, and an answer to an old one is refused', async () => {
     let agent = await SerfAgent.start()

@@ -7,6 +7,7 @@ import { valueOf } from '../support/observe/values'
 import { virtualClient } from '../support/peers/virtual-client'
 import { settle } from '../support/time/settle'
 import { until } from '../support/time/until'
+import { needs } from '../support/run/needs'
 
 type Tags = Record<string, string>
 
@@ -43,24 +44,27 @@ describe('keepTags, on a real agent', () => {
   const hasTags = (expected: Tags) =>
     until(`the tags ${sorted(expected)}`, async () => sorted(await tagsOf(observer)) === sorted(expected))
 
-  it('sets the tags again when the agent restarts or is reloaded, and when another program changes them', async () => {
-    const tags$ = new BehaviorSubject<Tags>({ role: 'web', state: 'up' })
-    const kept = await keep(open(), tags$)
-    await hasTags({ zone: 'a', role: 'web', state: 'up' })
-    agent = await agent.restarted()
-    await kept.reaches(2)
-    await hasTags({ zone: 'a', role: 'web', state: 'up' })
-    agent.signal('SIGHUP')
-    await kept.reaches(3)
-    await valueOf(observer.tags({ role: 'db', own: 'x' }))
-    await kept.reaches(4)
-    await hasTags({ zone: 'a', role: 'web', state: 'up', own: 'x' })
-    tags$.next({ role: 'web' })
-    await hasTags({ zone: 'a', role: 'web', own: 'x' })
-    tags$.next({ role: 'x'.repeat(600) })
-    await kept.ends()
-    expect(kept.error).toMatchObject({ code: 'AGENT_ERROR', command: 'tags' })
-  })
+  needs('unix').it(
+    'sets the tags again when the agent restarts or is reloaded, and when another program changes them',
+    async () => {
+      const tags$ = new BehaviorSubject<Tags>({ role: 'web', state: 'up' })
+      const kept = await keep(open(), tags$)
+      await hasTags({ zone: 'a', role: 'web', state: 'up' })
+      agent = await agent.restarted()
+      await kept.reaches(2)
+      await hasTags({ zone: 'a', role: 'web', state: 'up' })
+      agent.signal('SIGHUP')
+      await kept.reaches(3)
+      await valueOf(observer.tags({ role: 'db', own: 'x' }))
+      await kept.reaches(4)
+      await hasTags({ zone: 'a', role: 'web', state: 'up', own: 'x' })
+      tags$.next({ role: 'web' })
+      await hasTags({ zone: 'a', role: 'web', own: 'x' })
+      tags$.next({ role: 'x'.repeat(600) })
+      await kept.ends()
+      expect(kept.error).toMatchObject({ code: 'AGENT_ERROR', command: 'tags' })
+    },
+  )
 
   it('leaves the tags of a new release alone when the old one ends soon', async () => {
     const stop$ = new Subject<void>()
@@ -118,7 +122,7 @@ describe('keepTags, on a real agent', () => {
     expect(await tagsOf(observer)).toEqual({ zone: 'a' })
   })
 
-  it('loses no tag of four services of one node that restart all the time', async () => {
+  needs('unix').it('loses no tag of four services of one node that restart all the time', async () => {
     const services = ['invoices', 'mails', 'reports', 'thumbnails']
     await Promise.all(
       services.map(async (name) => {

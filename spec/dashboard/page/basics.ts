@@ -176,7 +176,7 @@ it.concurrent('shows events and the log, once each, over restarts of the agent',
 })
 
 it.concurrent('an open row says why an event of a type with a script has no payload', async () => {
-  await using agent = await SerfAgent.start({ name: API, config: { event_handlers: ['user:deploy=true'] } })
+  await using agent = await SerfAgent.start({ name: API, config: { event_handlers: ['user:deploy=exit 0'] } })
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url)
   await member(page, API).waitFor()
