@@ -1,0 +1,42 @@
+# Runs the README's two lines on macOS and Windows. The release does not wait for this workflow.
+name: macOS and Windows
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          # The cache needs a go.mod, which this repository does not have.
+          cache: false
+      # setup-go has added Go's folder for programs to the PATH.
+      - run: go install github.com/hashicorp/serf/cmd/serf@v0.11.0
+      # Without Serf, the demo would simulate its agents, and `npm test` would skip specs.
+      - run: serf version
+      - run: npm ci
+      - run: npm run demo
+      - run: npm test
