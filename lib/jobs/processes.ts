@@ -14,10 +14,11 @@ export interface Process {
   start: string
 }
 
-/** @throws Error if `ps` cannot be started. */
+/** @throws Error if `ps` does not work. */
 function findProcess(pid: number): Process | undefined {
   if (!isOrdinaryPid(pid)) return undefined
-  return process.platform === 'linux' ? readProc(pid) : ps('-p', String(pid))[0]
+  if (process.platform === 'linux') return readProc(pid)
+  return ps('-p', `${pid},${process.pid}`).find((one) => one.pid === pid)
 }
 
 /** Compares the start time too, because a later process may have the same pid. Ruby's serfx writes no start time. */
@@ -138,15 +139,22 @@ function readProc(pid: number): Process | undefined {
   }
 }
 
-/** For macOS, which has no /proc. `ps` does not show sessions there, so `session` is the process group. */
+/**
+ * For macOS, which has no /proc. `ps` does not show sessions there, so `session` is the process group. The selection
+ * must include this process, which shows that `ps` has worked.
+ */
 function ps(...selection: string[]): Process[] {
   const columns = ['pid=', 'ppid=', 'pgid=', 'state=', 'lstart='].flatMap((column) => ['-o', column])
   const env = { ...process.env, LC_ALL: 'C', TZ: 'UTC0' }
   const { stdout, error } = spawnSync('ps', [...selection, ...columns], { env, encoding: 'latin1' })
-  if (error !== undefined) {
-    const advice = 'check the PATH, and that no sandbox forbids it'
-    throw new Error(`a job needs ps, which could not be started (${messageOf(error)}): ${advice}`)
-  }
+  const processes = error === undefined ? parsePs(stdout) : []
+  if (processes.some(({ pid }) => pid === process.pid)) return processes
+  const problem =
+    error === undefined ? 'has listed no processes' : `could not be started (${messageOf(error)})`
+  throw new Error(`a job needs ps, which ${problem}: check the PATH, and that no sandbox forbids it`)
+}
+
+function parsePs(stdout: string): Process[] {
   return stdout.split('\n').flatMap((line) => {
     const [pid, parent, group, state, ...start] = line.trim().split(/\s+/)
     if (state === undefined || state.startsWith('Z')) return []

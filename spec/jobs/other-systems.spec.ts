@@ -59,6 +59,15 @@ needs('unix').describe('in a sandbox of macOS that cannot start ps', () => {
     expect(inSandbox(() => job.reap())).toBe('success')
   })
 
+  it('a ps that fails counts as one that cannot be started', async () => {
+    writeFileSync(folder.at('ps'), '#!/bin/sh\nexit 1\n', { mode: 0o755 })
+    const job = folder.job({ command: ['sleep', '300'] })
+    expect(inSandbox(() => jobControl(job)({ text: 'start' }))).toMatch(/^failed: a job needs ps/)
+    expect([job.reap(), job.start()]).toEqual(['success', 'success'])
+    await runs(job)
+    expect(inSandbox(() => [job.state().status, job.reap()])).toEqual(['running', 'failed'])
+  })
+
   it('a job whose processes have been killed is lost', async () => {
     const job = folder.job({ command: ['sleep', '300'] })
     job.start()
