@@ -1,4 +1,4 @@
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -6,6 +6,7 @@ import { TestAgent } from 'serfx/testing'
 import { freePort } from '../support/agents/free-port'
 import { until } from '../support/time/until'
 import { needs } from '../support/run/needs'
+import { npm } from '../support/run/npm'
 import { npmRun } from '../support/run/npm-script'
 
 const ROOT = resolve(__dirname, '../..')
@@ -22,12 +23,10 @@ needs('unix').it(
   'the package needs no other one, shows an agent or a demo cluster, and ends when it is told to',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'serfx-dashboard-'))
-    execFileSync('npm', ['pack', '--silent', './examples/dashboard', '--pack-destination', folder], {
-      cwd: ROOT,
-    })
+    npm(['pack', '--silent', './examples/dashboard', '--pack-destination', folder], ROOT)
     const [packed = ''] = readdirSync(folder)
     writeFileSync(join(folder, 'package.json'), '{}')
-    execFileSync('npm', ['install', '--silent', '--offline', '--no-audit', `./${packed}`], { cwd: folder })
+    npm(['install', '--silent', '--offline', '--no-audit', `./${packed}`], folder)
     const start = (...args: string[]) => {
       const program = spawn(join(folder, 'node_modules/.bin/serfx-dashboard'), args, {
         cwd: folder,
@@ -80,15 +79,19 @@ needs('unix').it(
   },
 )
 
-// In this file, because `npm pack` builds the dashboard in the same folder.
+// These are in this file because `npm pack` builds the dashboard in the same folder.
+it('npm run dashboard builds it, and passes arguments on', () => {
+  expect(npm(['run', '--silent', 'dashboard', '--', '--help'], ROOT).stdout).toContain('--agent HOST:PORT')
+})
+
 needs('unix').it.each([
   ['Ctrl-C', 130],
   ['SIGINT', 130],
   ['SIGTERM', 143],
 ] as const)('npm run dashboard serves the page, and has ended when npm ends at %s', async (how, status) => {
-  await using npm = npmRun(['dashboard', '--', '--listen', '127.0.0.1:0'])
-  const url = await npm.printed(/http:\S+/)
+  await using running = npmRun(['dashboard', '--', '--listen', '127.0.0.1:0'])
+  const url = await running.printed(/http:\S+/)
   expect(await (await fetch(url)).text()).toContain('main.js')
-  expect(await npm.stop(how)).toBe(status)
+  expect(await running.stop(how)).toBe(status)
   await expect(fetch(url)).rejects.toThrow()
 })

@@ -23,7 +23,8 @@ describe.each(entries)('%s as it is packed', (entry) => {
     const code = `
       require('${entry}')
       const { sep } = require('node:path')
-      const names = Object.keys(require.cache).map((path) => path.replaceAll(sep, '/').split('/node_modules/')[1]?.split('/')[0])
+      const paths = Object.keys(require.cache).map((path) => path.replaceAll(sep, '/'))
+      const names = paths.map((path) => path.split('/node_modules/')[1]?.split('/')[0])
       console.log(JSON.stringify([...new Set(names)].filter(Boolean)))`
     const loaded = (await inPackedFolder(`${file}-loads.cjs`, code)) as string[]
     const allowed = entry === 'serfx' || entry === 'serfx/testing' ? ['serfx', 'rxjs'] : ['serfx']
