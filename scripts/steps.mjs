@@ -36,7 +36,10 @@ async function runStep([program, ...args], print) {
   return status === 0
 }
 
-/** Ends the running steps with all their processes, and then this process. @param {'SIGINT' | 'SIGTERM'} signal */
+/**
+ * Ends the running steps with all their processes, and then this process.
+ * @param {'SIGINT' | 'SIGTERM'} signal
+ */
 export async function stopSteps(signal) {
   if (isStopping) return // npm passes on a Ctrl-C that has also come from the terminal.
   isStopping = true

@@ -18,9 +18,8 @@ export async function runInCmd({ command, stdin, env, cwd, timeout }: ShellRun):
   const closed = new Promise((resolve) => reader.once('close', resolve))
   let cmd: ChildProcess
   try {
-    // Without `shell` and `windowsVerbatimArguments`, Node quotes the command as Go does. A bare `cmd` would be looked
-    // up in the script's PATH.
     const options = { env: withoutCaseDuplicates(env), cwd }
+    // Without `shell` and `windowsVerbatimArguments`, Node quotes the command as Go does.
     cmd = spawn(systemProgram('cmd.exe'), ['/C', command], { ...options, stdio: ['pipe', writer, writer] })
   } finally {
     closeSync(writer)
@@ -41,7 +40,7 @@ export async function runInCmd({ command, stdin, env, cwd, timeout }: ShellRun):
   return { output: output(), exitStatus, timedOut }
 }
 
-/** Node would make one pipe for each output, which loses their order. `2>&1` would change how `cmd` reads the command. */
+/** Node would make two pipes, which loses the order of the output. `2>&1` would change how `cmd` reads the command. */
 async function openPipe(): Promise<{ reader: Socket; writer: number }> {
   const path = `\\\\.\\pipe\\serfx-${randomUUID()}`
   // Without `exclusive`, a worker of node:cluster would ask its primary to listen.
@@ -70,7 +69,7 @@ function exceeds(timeout: number, work: Promise<unknown>): Promise<boolean> {
   })
 }
 
-/** Windows has no process groups to signal. `taskkill` follows the parents, so it misses a process whose parent has ended. */
+/** Windows cannot kill a process group. `taskkill` misses a process whose parent has ended. */
 async function killTree(cmd: ChildProcess): Promise<void> {
   const taskkill = spawn(systemProgram('taskkill.exe'), ['/T', '/F', '/PID', String(cmd.pid)], {
     stdio: 'ignore',
@@ -79,5 +78,6 @@ async function killTree(cmd: ChildProcess): Promise<void> {
   cmd.kill() // In case `taskkill` has failed.
 }
 
+/** A full path, because a bare name would be looked up in the script's PATH. */
 const systemProgram = (name: string): string =>
   join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', name)
