@@ -1,6 +1,6 @@
 /**
  * The package has msgpackr inside. The sources import it, and without this option they would get its ES module.
- * @jest-environment jsdom
+ * @jest-environment ./spec/support/run/jsdom.ts
  * @jest-environment-options {"customExportConditions": ["node"]}
  */
 import { lastValueFrom } from 'rxjs'

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { spawn, type ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -111,7 +112,10 @@ export class SerfAgent {
       cwd,
     })
     running.set(child, folder)
-    return new SerfAgent(name, port, gossip, authKey, child, folder, { ...options, port, bindPort })
+    const agent = new SerfAgent(name, port, gossip, authKey, child, folder, { ...options, port, bindPort })
+    // If Serf is missing, the log must say so before anybody reads it: without-programs.ts looks for that error.
+    await once(child, 'spawn').catch(() => undefined)
+    return agent
   }
 
   get pid(): number {

@@ -9,18 +9,22 @@ const MISSING = (process.env['MISSING_PROGRAMS'] ?? '').split(' ').filter(Boolea
  * that is run by itself fails instead, and says what is missing.
  */
 export default class WithoutPrograms extends TestEnvironment {
-  #isLeftOut = false
+  handleTestEvent = skipIfMissing()
+}
 
-  handleTestEvent(event: Circus.Event, state: Circus.State): void {
+/** Makes the handler of jest's events for one file. */
+export function skipIfMissing(): (event: Circus.Event, state: Circus.State) => void {
+  let isLeftOut = false
+  return (event, state) => {
     if (event.name === 'test_done' && event.test.errors.some(isMissing)) {
-      this.#isLeftOut = true
+      isLeftOut = true
       event.test.errors = []
       event.test.status = 'skip'
     }
     // A spec that needs another system also gets the error of a `beforeAll` that has failed.
     if (event.name === 'test_skip') event.test.errors = []
     // What `afterAll` was to stop has never started.
-    if (event.name === 'run_finish' && this.#isLeftOut) state.unhandledErrors = []
+    if (event.name === 'run_finish' && isLeftOut) state.unhandledErrors = []
   }
 }
 
