@@ -49,7 +49,8 @@ it.concurrent.each([
   ],
   [
     'has no connection yet when the process exits',
-    "client.event('a').subscribe(); setImmediate(process.exit)",
+    // Not `setImmediate`: on Windows, the socket can connect before that.
+    "client.event('a').subscribe(); process.nextTick(process.exit)",
     ['event'],
   ],
   [
