@@ -3,6 +3,7 @@ import { SerfAgent } from '../support/agents/serf-agent'
 import { observe, type Recording } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { until } from '../support/time/until'
+import { needs } from '../support/run/needs'
 
 const RESTARTS = 50
 /** How many requests are sent every 10 ms. */
@@ -12,6 +13,9 @@ const AT_ONCE = 10
 function sockets(): number {
   return process.getActiveResourcesInfo().filter((kind) => kind.startsWith('TCP')).length
 }
+
+// It kills a busy agent. Wine then sometimes keeps that agent's sockets open, so no client can notice the loss.
+const { it } = needs('unix')
 
 it('while an agent restarts 50 times, every request ends once, and every stream continues', async () => {
   const socketsBefore = sockets()

@@ -164,7 +164,8 @@ export class SerfAgent {
       this.expectAlive()
     } finally {
       this.#stopping = true
-      // Wine can keep a socket open if its process is killed during a read. Nothing shows when the agent is idle.
+      // Wine can keep a socket open if its process is killed during a read. No condition tells us that the agent is
+      // idle, so this has to be a pause.
       if (process.platform === 'win32' && this.alive) block(100)
       this.signal('SIGKILL')
       await this.#exited
