@@ -9,6 +9,7 @@ import { fromManual, replaced, runFromManual, withoutPause, withPathsOf } from '
 import type { Network } from '../support/hosts/network'
 import { until } from '../support/time/until'
 import { needs } from '../support/run/needs'
+import { quote } from '../support/run/quote'
 
 const { it } = needs('linux')
 
@@ -102,7 +103,7 @@ it.concurrent('a rolling restart stops at a service that never listens', async (
   await using network = await startWebHosts(2, { hasService: true })
   // Of two values for an option, curl takes the last.
   for (const host of network.hosts)
-    host.write('bin/curl', `#!/bin/sh\nPATH=${PATH} exec curl "$@" --retry 1\n`)
+    host.write('bin/curl', `#!/bin/sh\nPATH=${quote(PATH)} exec curl "$@" --retry 1\n`)
   const program = roll(network.host(1), 2)
   expect(await program.ended()).toBe(1)
   expect(program.stderr).toContain('says failed')

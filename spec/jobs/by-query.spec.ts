@@ -7,6 +7,7 @@ import { SerfAgent } from '../support/agents/serf-agent'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
 import { ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
+import { quote } from '../support/run/quote'
 import { until } from '../support/time/until'
 
 const { it, describe } = needs('unix')
@@ -20,8 +21,6 @@ function control(options: Partial<AsyncJobOptions> = {}) {
   const job = folder.job({ command: ['sleep', '300'], stdout: folder.at('out'), ...options })
   return { job, ask: (text: string) => jobControl(job)({ text }) }
 }
-
-const quote = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`
 
 it('jobs are started, checked and killed by queries, and run on when their agent is killed', async () => {
   execFileSync('mkfifo', [folder.at('gate')])

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { quote } from '../run/quote'
 import { PATH } from './child'
 import { eventually } from './eventually'
 import type { Host } from './host'
@@ -28,7 +29,7 @@ export async function startNginx(
   )
   const nginx = host.write(
     'bin/nginx',
-    `#!/bin/sh\nPATH=${PATH} exec nginx -p ${host.folder} -c ${config} -e error.log "$@"\n`,
+    `#!/bin/sh\nPATH=${quote(PATH)} exec nginx -p ${host.folder} -c ${config} -e error.log "$@"\n`,
   )
   const program = replaced(fromManual('nginx.mjs'), 'upstream web {', `upstream web { ${upstream}`)
   host.node(withPathsOf(host, program), { PATH: `${host.folder}/bin:${PATH}` })
