@@ -27,7 +27,7 @@ export function isAlive(pid = 0, start?: string): boolean {
     const found = findProcess(pid)
     return found !== undefined && (start === undefined || found.start === start)
   } catch {
-    // Without `ps`, the pid has to do. Otherwise a running job would look `lost`, and could be reaped.
+    // Without `ps`, only the pid can be checked. Otherwise a running job would look `lost`, and could be reaped.
     return isInUse(pid)
   }
 }
@@ -52,8 +52,12 @@ export function checkPs(): void {
  * The `identity` of a state file, `SUPERVISOR/COMMAND/STARTED`: the start times of the two processes, and the job's
  * `started`. Only earlier versions of serfx read the last part.
  */
-export function startTimesOf({ ppid = 0, pid = 0, started }: JobState): string {
-  return [findProcess(ppid)?.start, findProcess(pid)?.start, started].join('/')
+export function startTimesOf({ ppid = 0, pid = 0, started }: JobState): string | undefined {
+  try {
+    return [findProcess(ppid)?.start, findProcess(pid)?.start, started].join('/')
+  } catch {
+    return undefined // `ps` has failed, but the command may already run. An error would record the job as `failed`.
+  }
 }
 
 /**
