@@ -6,6 +6,7 @@ import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
 import { failureOf } from '../support/observe/failure'
 import { valueOf } from '../support/observe/values'
+import { needs } from '../support/run/needs'
 import { packedFolder } from '../support/run/packed'
 import { runScript } from '../support/run/run-script'
 import { until } from '../support/time/until'
@@ -49,7 +50,6 @@ it.concurrent.each([
   ],
   [
     'has no connection yet when the process exits',
-    // Not `setImmediate`: on Windows, the socket can connect before that.
     "client.event('a').subscribe(); process.nextTick(process.exit)",
     ['event'],
   ],
@@ -74,6 +74,12 @@ it.concurrent.each([
   ],
 ])('a command that %s sends nothing, and causes one warning', async (_, body, warned) => {
   expect(await run(body)).toEqual({ status: 0, warned, events: 0 })
+})
+
+// On Windows, the socket can connect before `setImmediate` runs.
+needs('unix').it.concurrent('a command that is still connecting at the exit causes one warning', async () => {
+  const body = "client.event('a').subscribe(); setImmediate(process.exit)"
+  expect(await run(body)).toEqual({ status: 0, warned: ['event'], events: 0 })
 })
 
 it.concurrent('a program that subscribes to its commands gets no warning', async () => {
