@@ -14,7 +14,7 @@ const events = (from: number, to: number, fields: object = {}) =>
     (_, index) => ({ type: 'user', ltime: from + index, coalesce: false, ...fields }) as UserEvent,
   )
 
-// Windows can take over a write of any size, so one flood does not fill its socket.
+// Windows can buffer a write of any size, so the flood would not fill the socket.
 needs('unix').it('the dashboard shows a gap if a flood loses events, and the log has moved on', async () => {
   await using agent = await TestAgent.start({ userEventSizeLimit: 100_000 })
   await using dashboard = await dashboardOf(agent)

@@ -261,7 +261,7 @@ describe('runHandler', () => {
 
   it('resolves at the timeout if a script has ended, but its child keeps the output open', async () => {
     const { reason, pid } = await timedOut(tool('child inherit'))
-    // Only on Windows it still runs.
+    // On Windows, the timeout misses a process whose parent has ended.
     if (process.platform === 'win32') endProcess(pid)
     expect(reason).toBe('TIMEOUT')
   })

@@ -16,8 +16,11 @@ export function listProcesses(): ListedProcess[] {
   return Array.from(
     listing.matchAll(/^ *(\d+) +(\d+) +(\d+) +(\S)\S* +(.*)$/gm),
     ([, pid, parent, group, state = '', command = '']) => ({
-      ...{ pid: Number(pid), parent: Number(parent), group: Number(group) },
-      ...{ state, command },
+      pid: Number(pid),
+      parent: Number(parent),
+      group: Number(group),
+      state,
+      command,
     }),
   ).filter(({ state }) => state !== 'Z')
 }

@@ -21,7 +21,7 @@ export function skipIfMissing(): (event: Circus.Event, state: Circus.State) => v
       event.test.errors = []
       event.test.status = 'skip'
     }
-    // A spec that needs another system also gets the error of a `beforeAll` that has failed.
+    // If a `beforeAll` fails, jest also gives its error to the specs that are skipped.
     if (event.name === 'test_skip') event.test.errors = []
     // What `afterAll` was to stop has never started.
     if (event.name === 'run_finish' && isLeftOut) state.unhandledErrors = []
