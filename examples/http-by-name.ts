@@ -1,7 +1,8 @@
-// Sends a request to a host name of the cluster each second, and prints which member has answered.
+// Sends a request to a host name of the cluster each second, and prints which member has answered. A number after
+// the URL limits the requests.
 //
 //   npx tsx examples/http-by-name.ts http://api.role.serf:8080/health
-//   npx tsx examples/http-by-name.ts http://web-1.node.serf:8080/ 1      only one request
+//   npx tsx examples/http-by-name.ts http://web-1.node.serf:8080/ 1
 //
 // `api.role.serf` stands for every alive member with the tag `role=api`. If one of them stops, the others get its
 // requests. The exit status is 1 if a request has got no response.

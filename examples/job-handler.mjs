@@ -2,7 +2,9 @@
 // Controls a job that takes five minutes, much longer than a handler may run:
 //
 //   serf agent -event-handler "query:bash_test=$PWD/examples/job-handler.mjs"
-//   serf query -no-ack bash_test start       then also: check, tail, stop, restart
+//   serf query -no-ack bash_test start
+//
+// Instead of `start`, you can then send `check`, `tail`, `stop` or `restart`.
 //
 // The state and the output of the job are in $JOB_FOLDER, by default ~/.serfx-jobs. Do not let other users write there:
 // they could change the state file, and `kill` would end another process.

@@ -1,7 +1,7 @@
 // Prints the logs of several agents as one, coloured by level.
 //
 //   npx tsx examples/log-tail.ts 127.0.0.1:7373 127.0.0.1:7374
-//   npx tsx examples/log-tail.ts --level warn --match 'memberlist|snapshot'
+//   npx tsx examples/log-tail.ts --level warn --match "memberlist|snapshot"
 //
 // Without addresses it uses $SERF_RPC_ADDR. It connects again to an agent that has restarted.
 //

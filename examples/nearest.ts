@@ -1,7 +1,8 @@
-// Draws a bar chart of the members, sorted by their estimated round trip from the agent.
+// Draws a bar chart of the members, sorted by their estimated round trip from the agent. With a number, it shows only
+// that many of the nearest.
 //
 //   npx tsx examples/nearest.ts
-//   npx tsx examples/nearest.ts 5          only the five nearest
+//   npx tsx examples/nearest.ts 5
 import { createClient, type Neighbour } from 'serfx'
 import { bar } from './terminal/bar'
 import { printError } from './terminal/print-error'

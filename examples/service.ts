@@ -1,9 +1,10 @@
 // Runs a service on several nodes, which share its tasks without a leader.
 //
 //   npx tsx examples/service.ts invoices mails reports thumbnails
-//   serf query tasks                       which node has which task
+//   serf query tasks
 //
-// Start it beside each agent with the same tasks. Then stop one (Ctrl-C), and the others take over its tasks.
+// Start it beside each agent with the same tasks. Then stop one (Ctrl-C), and the others take over its tasks. The
+// query shows which node has which task.
 //
 // This is not a lock. A node gives up its tasks while its agent is down, but an agent that is alone or cut off takes
 // them all, and for some seconds after a change two nodes may have the same task. After a crash the tag stays, and

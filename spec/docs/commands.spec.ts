@@ -1,0 +1,31 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+
+const read = (file: string) => readFileSync(join(__dirname, '../..', file), 'utf8')
+
+/** The lines of a page's shell blocks, and the code in its text and tables that begins with `npm`. */
+function commandsOf(page: string): string[] {
+  const text = read(page)
+  const blocks = Array.from(text.matchAll(/^ *```(?:sh|bash)\n([\s\S]*?)\n *```$/gm), ([, code = '']) => code)
+  return [...blocks.flatMap((code) => code.split('\n')), ...(text.match(/(?<=`)npm [^`]+/g) ?? [])]
+}
+
+// An interactive zsh and cmd pass a comment on as arguments, and cmd does not expand `*`.
+test.each(['README.md', 'CONTRIBUTING.md', 'examples/dashboard/README.md'])(
+  'no command in %s has a comment or a wildcard',
+  (page) => {
+    const commands = commandsOf(page)
+    expect(commands).not.toEqual([])
+    expect(commands.filter((command) => /[#*]/.test(command))).toEqual([])
+  },
+)
+
+test.each([
+  ['README.md', 'package.json'],
+  ['examples/dashboard/README.md', 'examples/dashboard/package.json'],
+])('%s installs the file that npm packs from %s, by its name', (page, manifest) => {
+  const { name, version } = JSON.parse(read(manifest)) as { name: string; version: string }
+  const commands = commandsOf(page).join('\n')
+  expect(commands.match(/[^\s/]+\.tgz/g)).toEqual([`${name}-${version}.tgz`])
+  expect(commands).not.toContain('$') // cmd has no `$(…)` and no `$file`.
+})
