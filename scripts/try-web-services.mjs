@@ -1,7 +1,7 @@
 // Runs the programs of docs/web-services.md with the newest versions of their frameworks. For each it opens the page of
-// members, lets a member fail, and ends the service while the page is open and a request is under way. That request
-// then sends an event, and must get 200. Each service is ended with SIGTERM and with SIGINT, and then as under pm2. It
-// takes some minutes, and needs npm.
+// members, checks its headers, lets a member fail, and ends the service while the page is open and a request is under
+// way. That request then sends an event, and must get 200. Each service is ended with SIGTERM and with SIGINT, and then
+// as under pm2. It takes some minutes, and needs npm.
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -171,6 +171,16 @@ async function openPage(url) {
 }
 
 /**
+ * Without these headers, nginx and compression hold the events back. NestJS sends further words in `cache-control`.
+ * @param {Headers} headers
+ */
+function checkHeaders(headers) {
+  assert.equal(headers.get('x-accel-buffering'), 'no', 'the header x-accel-buffering is not "no"')
+  for (const word of ['no-cache', 'no-transform'])
+    assert.ok(headers.get('cache-control')?.includes(word), `the header cache-control lacks ${word}`)
+}
+
+/**
  * @param {string} folder
  * @param {Framework} framework
  * @param {Stop} stop
@@ -187,7 +197,8 @@ async function tryOut(folder, { start }, { signal, parent = [] }) {
   })
   const ended = once(service, 'exit')
   try {
-    const { body } = await openPage(`http://127.0.0.1:${port}/members`)
+    const { body, headers } = await openPage(`http://127.0.0.1:${port}/members`)
+    checkHeaders(headers)
     const begun = firstValueFrom(agent.requests$.pipe(filter(({ command }) => command === 'event')))
     const slow = fetch(`http://127.0.0.1:${port}/slow`).then(({ status }) => status, String)
     await Promise.race([begun, slow])

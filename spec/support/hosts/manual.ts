@@ -20,6 +20,7 @@ const MARKS = {
   'gaps.mjs': '// gaps.mjs',
   'drain.mjs': '.subscribe(() => process.channel',
   'serf.js': '// serf.js',
+  'members.html': 'new EventSource(',
   'express.mjs': "from 'express'",
   'graceful-shutdown.mjs': '// graceful-shutdown.mjs',
   'wait-for-members.mjs': '// wait-for-members.mjs',
