@@ -1,9 +1,10 @@
 // Makes the declarations of dist/, one file for each entry of the package, and the reports of the public API in
 // spec/package/api. API Extractor does both, from the declarations that tsc has written.
 import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extractor'
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
+import { remove } from './remove.mjs'
 
 const require = createRequire(import.meta.url)
 
@@ -36,7 +37,7 @@ export function bundleDeclarations(folder, reports) {
     extract(name, config, compilerState, reports)
   }
   for (const file of readdirSync(folder, { encoding: 'utf8', recursive: true }))
-    if (file.endsWith('.d.ts') && !file.startsWith('bundles')) rmSync(join(folder, file))
+    if (file.endsWith('.d.ts') && !file.startsWith('bundles')) remove(join(folder, file))
   const references = REFERENCES.map((reference) => `/// <reference ${reference} />\n`).join('')
   for (const file of Object.values(ENTRIES)) {
     const values = Object.keys(require(resolve(folder, file.replace('.d.ts', '.js'))))
@@ -46,7 +47,7 @@ export function bundleDeclarations(folder, reports) {
       references + linkToManual(withoutPrivateMark(exportAsTypes(declarations, values)), file),
     )
   }
-  rmSync(bundles, { recursive: true })
+  remove(bundles)
 }
 
 /**

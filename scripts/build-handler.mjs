@@ -1,10 +1,11 @@
 // Bundles `serfx/handler` with the few parts of rxjs that it needs. An agent starts a script for each event, and a
 // short script spends most of its time loading modules (docs/internals/architecture.md).
 import { build } from 'esbuild'
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
 import { noticesFor } from './build-notices.mjs'
+import { remove } from './remove.mjs'
 
 const MAX_BYTES = 60 * 1024
 /** The errors, and modules of Node that cost no time, because Node has loaded them before the script begins. */
@@ -57,7 +58,7 @@ export async function bundleHandler(folder) {
   const text = noticesFor(metafile) + (outputFiles[0]?.text ?? '').replace(/^\/\/ \S+\n/gm, '')
   const required = Object.values(metafile.outputs).flatMap(({ imports }) => imports)
   checkLoadTime(text, required)
-  for (const file of readdirSync(folder)) if (file.endsWith('.js')) rmSync(join(folder, file))
+  for (const file of readdirSync(folder)) if (file.endsWith('.js')) remove(join(folder, file))
   writeFileSync(bundle, text)
   writeFileSync(join(folder, 'index.js'), entry(Object.keys(require(resolve(bundle)))))
 }

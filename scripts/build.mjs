@@ -11,7 +11,8 @@
 // --check-api    fail if the public API is not the one there, even with --write-api
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
+import { cp } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { bundleDeclarations } from './build-declarations.mjs'
@@ -19,6 +20,7 @@ import { bundleHandler } from './build-handler.mjs'
 import { buildModules } from './build-modules.mjs'
 import { bundleMsgpackr } from './build-msgpackr.mjs'
 import { bundleSupervisor } from './build-supervisor.mjs'
+import { remove } from './remove.mjs'
 
 const require = createRequire(import.meta.url)
 process.chdir(resolve(import.meta.dirname, '..'))
@@ -36,16 +38,17 @@ try {
     compile('--declaration', 'false', '--removeComments', '--noCheck'),
   ])
   bundleSupervisor(join(folder, 'jobs/supervisor-program.js'))
-  rmSync(join(folder, 'jobs/supervisor.js'))
+  remove(join(folder, 'jobs/supervisor.js'))
   removeEmptyModules()
   await bundleHandler(join(folder, 'handler'))
   await bundleMsgpackr(join(folder, 'protocol/msgpackr.js'))
   await buildModules(join(folder, 'module'))
   bundleDeclarations(folder, reports)
-  rmSync('dist', { recursive: true, force: true })
-  renameSync(folder, 'dist')
+  remove('dist')
+  // Windows cannot rename a folder while a virus scanner has one of its new files open.
+  await cp(folder, 'dist', { recursive: true })
 } finally {
-  rmSync(folder, { recursive: true, force: true })
+  remove(folder)
 }
 
 /** @param {string[]} flags */
@@ -61,6 +64,6 @@ function removeEmptyModules() {
   const empty = `"use strict";\nObject.defineProperty(exports, "__esModule", { value: true });\n`
   for (const file of readdirSync(folder, { encoding: 'utf8', recursive: true })) {
     const path = join(folder, file)
-    if (file.endsWith('.js') && readFileSync(path, 'utf8') === empty) rmSync(path)
+    if (file.endsWith('.js') && readFileSync(path, 'utf8') === empty) remove(path)
   }
 }
