@@ -38,14 +38,20 @@ it('events({ env }) reads the stdin of the process only if an agent has started 
   expect([inTest, inHandler].map(({ stdout }) => String(stdout))).toEqual(['<>', '<v1>'])
 })
 
-needs('unix').it('a payload is empty if stdin is /dev/null, a terminal or closed', async () => {
-  const runs = (['ignore', openSync('/dev/ptmx', 'r+')] as const).map((stdin) =>
-    runScript(script('payload.mjs'), { env: user, stdio: [stdin, 'pipe', 'pipe'] }),
-  )
+needs('unix').it('a payload is empty if stdin is /dev/null or closed', async () => {
   const closed = ['-c', 'exec "$0" "$1" <&-', process.execPath, script('payload.mjs')]
-  const env = { ...process.env, ...user }
-  const outputs = [...(await Promise.all(runs)), await promisify(execFile)('/bin/sh', closed, { env })]
-  expect(outputs.map(({ stdout }) => String(stdout))).toEqual(['<>', '<>', '<>'])
+  const outputs = await Promise.all([
+    runScript(script('payload.mjs'), { env: user, stdio: ['ignore', 'pipe', 'pipe'] }),
+    promisify(execFile)('/bin/sh', closed, { env: { ...process.env, ...user } }),
+  ])
+  expect(outputs.map(({ stdout }) => String(stdout))).toEqual(['<>', '<>'])
+})
+
+// On macOS, Node aborts if its stdin is /dev/ptmx.
+needs('linux').it('a payload is empty if stdin is a terminal', async () => {
+  const terminal = openSync('/dev/ptmx', 'r+')
+  const { stdout } = await runScript(script('payload.mjs'), { env: user, stdio: [terminal, 'pipe', 'pipe'] })
+  expect(String(stdout)).toBe('<>')
 })
 
 it('a script ends with status 1 if stdin cannot be read', async () => {

@@ -30,9 +30,12 @@ export function makeRunFolder(): void {
   process.env[VARIABLE] = temporaryFolder('serfx-specs-')
 }
 
-/** A new folder, by the path that programs report. On macOS, `tmpdir()` is behind a link. */
+/**
+ * A new folder, by the path that programs report. On macOS, `tmpdir()` is behind a link. On Windows, it can contain a
+ * short name such as `RUNNER~1`, which only `native` expands. TypeScript uses that too (`realpath` in its sys.ts).
+ */
 export function temporaryFolder(prefix: string): string {
-  return realpathSync(mkdtempSync(join(tmpdir(), prefix)))
+  return realpathSync.native(mkdtempSync(join(tmpdir(), prefix)))
 }
 
 export function removeRunFolder(): void {
