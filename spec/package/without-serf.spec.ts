@@ -3,12 +3,27 @@ import { join } from 'node:path'
 
 const root = join(__dirname, '../..')
 
-it('without Serf, npm test skips the specs that need it, and runs the others', () => {
+function jestWithoutSerf(...words: string[]): Record<string, unknown> {
   const env = { ...process.env, SERF_BIN: '/nowhere/serf', MISSING_PROGRAMS: 'serf', AGENTS: undefined }
-  const args = ['node_modules/jest/bin/jest.js', '--json', 'spec/connection/stats.spec.ts']
+  const args = ['node_modules/jest/bin/jest.js', '--json', ...words]
   const { stdout } = spawnSync(process.execPath, args, { cwd: root, env, encoding: 'utf8' })
-  const result = JSON.parse(stdout) as Record<string, unknown>
+  return JSON.parse(stdout) as Record<string, unknown>
+}
+
+it('without Serf, npm test skips the specs that need it, and runs the others', () => {
+  const result = jestWithoutSerf('spec/connection/stats.spec.ts')
   expect(result).toMatchObject({ success: true, numFailedTests: 0 })
   expect(result['numPendingTests']).toBeGreaterThan(0)
   expect(result['numPassedTests']).toBeGreaterThan(0)
+})
+
+it('a failed assertion still fails if afterEach then misses Serf', () => {
+  const assertionResults = [
+    { title: 'has a wrong assertion', status: 'failed' },
+    { title: 'needs Serf', status: 'pending' },
+  ]
+  expect(jestWithoutSerf('--testMatch', '**/cleanup-needs-serf.ts')).toMatchObject({
+    success: false,
+    testResults: [{ assertionResults }],
+  })
 })

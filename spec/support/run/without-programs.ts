@@ -16,7 +16,8 @@ export default class WithoutPrograms extends TestEnvironment {
 export function skipIfMissing(): (event: Circus.Event, state: Circus.State) => void {
   let isLeftOut = false
   return (event, state) => {
-    if (event.name === 'test_done' && event.test.errors.some(isMissing)) {
+    // Only the first error counts, or an `afterEach` that misses a program would hide a failed assertion.
+    if (event.name === 'test_done' && isMissing(event.test.errors[0])) {
       isLeftOut = true
       event.test.errors = []
       event.test.status = 'skip'
