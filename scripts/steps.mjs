@@ -7,7 +7,12 @@ import spawn from 'cross-spawn'
 
 /** @type {Map<import('node:child_process').ChildProcess, Promise<unknown>>} Each running step, and its end. */
 const running = new Map()
+/** @type {string[]} */
+const failed = []
 let isStopping = false
+
+/** The command lines of the steps that have failed so far, without those that {@link stopSteps} has ended. */
+export const failedSteps = () => [...failed]
 
 /**
  * Runs the steps one after another until one fails, and returns whether all have passed.
@@ -25,7 +30,8 @@ export async function runSteps(steps, print) {
  */
 async function runStep([program, ...args], print) {
   const say = print ?? ((text) => process.stdout.write(text))
-  say(`\n== ${[program, ...args].join(' ')}\n`)
+  const commandLine = [program, ...args].join(' ')
+  say(`\n== ${commandLine}\n`)
   const child = spawn(program, args, { stdio: print ? ['ignore', 'pipe', 'pipe'] : 'inherit' })
   for (const output of [child.stdout, child.stderr]) output?.setEncoding('utf8').on('data', say)
   child.on('error', ({ message }) => say(`${message}\n`))
@@ -33,6 +39,7 @@ async function runStep([program, ...args], print) {
   running.set(child, closed)
   const status = await closed
   running.delete(child)
+  if (status !== 0 && !isStopping) failed.push(commandLine)
   return status === 0
 }
 

@@ -1,10 +1,11 @@
 // `npm test`: everything that must hold before a change lands. CI runs the same. It leaves out the specs that need
 // another system, a program that is not installed, or namespaces that this machine does not allow, and says so.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { installPrograms, missingPrograms } from './programs.mjs'
-import { runSteps, stopSteps } from './steps.mjs'
+import { remove } from './remove.mjs'
+import { failedSteps, runSteps, stopSteps } from './steps.mjs'
 
 /** @typedef {import('./steps.mjs').Step} Step */
 
@@ -14,7 +15,7 @@ const missing = missingPrograms()
 process.env.MISSING_PROGRAMS = missing.join(' ')
 
 const work = mkdtempSync(join(tmpdir(), 'serfx-test-'))
-process.on('exit', () => rmSync(work, { recursive: true, force: true }))
+process.on('exit', () => remove(work))
 process.on('SIGINT', stopSteps).on('SIGTERM', stopSteps)
 
 const { name, version } = JSON.parse(readFileSync('package.json', 'utf8'))
@@ -37,6 +38,7 @@ const packageChecks = [
 ]
 
 process.exitCode = (await checkAll()) ? 0 : 1
+if (failedSteps().length > 0) console.log(`\nFailed: ${failedSteps().join('; ')}`)
 
 async function checkAll() {
   if (!(await runSteps([['npm', 'run', '--silent', 'typecheck']]))) return false
