@@ -24,8 +24,9 @@ const WATCH_INTERVAL = 200
  * work as a job, and later queries can check on it. All that is known about a job is in its state file, so any process
  * that makes an `AsyncJob` with the same `state` controls the same job.
  *
- * Jobs work on Linux and macOS, but [not on Windows](../../docs/install.md#windows-and-macos). Every method but
- * {@link AsyncJob.watch} is synchronous, so that a handler can answer with its result.
+ * Jobs are tested on Linux, but on macOS only in a simulation. They
+ * [do not work on Windows](../../docs/install.md#windows-and-macos). Every method but {@link AsyncJob.watch} is
+ * synchronous, so that a handler can answer with its result.
  * @throws TypeError for an unknown option or a wrong type; RangeError for a name that is too long, or a time that is
  *   out of range.
  * @example
