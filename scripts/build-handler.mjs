@@ -54,8 +54,8 @@ export async function bundleHandler(folder) {
     metafile: true,
     write: false,
   })
-  // Removes the comments in which esbuild names each source file.
-  const text = noticesFor(metafile) + (outputFiles[0]?.text ?? '').replace(/^\/\/ \S+\n/gm, '')
+  // Removes the comments in which esbuild names each source file. If node_modules is a link, they can contain spaces.
+  const text = noticesFor(metafile) + (outputFiles[0]?.text ?? '').replace(/^\/\/ .+\.m?[jt]s\n/gm, '')
   const required = Object.values(metafile.outputs).flatMap(({ imports }) => imports)
   checkLoadTime(text, required)
   for (const file of readdirSync(folder)) if (file.endsWith('.js')) remove(join(folder, file))
