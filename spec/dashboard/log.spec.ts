@@ -272,7 +272,10 @@ it.concurrent.each([
   await shows(dashboard, 'user first')
   held = []
   await until('the next visit', () => held?.length)
-  for (let key = 0; key < 300; key++) await valueOf(connection.event('purge', `${key}`, { coalesce: false }))
+  // All at once: on a busy machine, 300 round trips take longer than the 10 s for which the visit waits for its reply.
+  const purge = (key: number) => valueOf(connection.event('purge', `${key}`, { coalesce: false }))
+  await Promise.all(Array.from({ length: 300 }, (_, key) => purge(key)))
+  await until('their lines', () => agent.log.split('user-event: purge').length > 300)
   for (const send of held.splice(0)) send()
   held = undefined
 
