@@ -14,18 +14,25 @@ let folder: JobFolder
 beforeEach(() => (folder = new JobFolder()))
 afterEach(() => folder[Symbol.asyncDispose]())
 
-/** A job that runs until `open` is called, and then exits with 3. */
+/** A command that runs until `open` is called, and then exits with 3. */
+function gatedCommand() {
+  const gate = folder.at('gate')
+  execFileSync('mkfifo', [gate])
+  return { command: `read line < ${gate}; exit 3`, open: () => writeFileSync(gate, '\n') }
+}
+
 function gatedJob() {
-  execFileSync('mkfifo', [folder.at('gate')])
-  const job = folder.job({ command: `read line < ${folder.at('gate')}; exit 3` })
+  const { command, open } = gatedCommand()
+  const job = folder.job({ command })
   job.start()
-  return { job, open: () => writeFileSync(folder.at('gate'), '\n') }
+  return { job, open }
 }
 
 describe('the end of the command is recorded', () => {
   it('when the handler has ended, whose pipes the job does not keep open', async () => {
     const { file } = buildEntry(folder.path)
-    const options = folder.options({ command: 'sleep 0.5; exit 3' })
+    const { command, open } = gatedCommand()
+    const options = folder.options({ command })
     const args = [join(FIXTURES, 'steps.cjs'), file, JSON.stringify(options), 'start']
     const handler = spawn(process.execPath, args)
     let answer = ''
@@ -34,6 +41,7 @@ describe('the end of the command is recorded', () => {
     expect(answer).toBe('["success"]')
     const job = folder.job(options)
     await runs(job)
+    open()
     expect(await ended(job)).toMatchObject({ status: 'finished', exitstatus: 3 })
   })
 
