@@ -54,7 +54,7 @@ export async function bundleHandler(folder) {
     metafile: true,
     write: false,
   })
-  // Removes the comments in which esbuild names each source file. If node_modules is a link, they can contain spaces.
+  // Removes the comments in which esbuild names each source file. A path can have spaces if node_modules is a link.
   const text = noticesFor(metafile) + (outputFiles[0]?.text ?? '').replace(/^\/\/ .+\.m?[jt]s\n/gm, '')
   const required = Object.values(metafile.outputs).flatMap(({ imports }) => imports)
   checkLoadTime(text, required)
