@@ -1,4 +1,5 @@
 /** @jest-config-loader esbuild-register */
+import { availableParallelism } from 'node:os'
 import type { Config } from 'jest'
 
 // `AGENTS=test` is for a machine without Serf: specs that need the real agent alone count as skipped there.
@@ -40,8 +41,9 @@ const config: Config = {
   // For `npm run coverage`.
   collectCoverageFrom: ['lib/**/*.ts'],
   coverageReporters: ['text-summary', 'html', 'json'],
-  // Specs mostly wait for agents, so more of them run at once than there are processors.
-  maxWorkers: 4,
+  // Specs mostly wait for agents, so more of them run at once than there are processors. Not on Windows: under
+  // Wine, a script then starts so slowly that specs miss their deadlines.
+  maxWorkers: process.platform === 'win32' ? Math.min(4, availableParallelism()) : 4,
   // Nothing is left open when a worker is told to end, yet a busy machine may take longer than the half second
   // after which jest says so.
   workerGracefulExitTimeout: 10_000,
