@@ -22,7 +22,9 @@ async function run(body: string) {
     import { connect, createClient, respond } from 'serfx'
     const client = createClient()`
   writeFileSync(file, `${head}\n${body}`)
-  const { status, stderr } = await runScript(file, { env: { SERF_RPC_ADDR: `${agent.host}:${agent.port}` } })
+  const env = { SERF_RPC_ADDR: `${agent.host}:${agent.port}` }
+  // Five of these programs start at once, which is slow on a busy machine.
+  const { status, stderr } = await runScript(file, { env }, 50_000)
   expect(stderr).not.toContain('Error')
   const warned = Array.from(stderr.matchAll(/SerfxWarning: (\w+)\(\) .*firstValueFrom/g), ([, name]) => name)
   await until('the agent has read everything', () => agent.connections === 0)

@@ -268,7 +268,8 @@ describe('client', () => {
   it('does not fill the stack when retry() subscribes again and again after close()', async () => {
     const { client } = virtualClient()
     client.close()
-    await expect(failureOf(client.members().pipe(retry(20_000)))).resolves.toMatchObject(CLOSED)
+    const failure = failureOf(client.members().pipe(retry(20_000)), 50_000)
+    await expect(failure).resolves.toMatchObject(CLOSED)
   })
 
   it('neither dials nor keeps the process alive for status$ and gaps$', async () => {

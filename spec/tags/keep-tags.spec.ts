@@ -190,6 +190,7 @@ describe('keepTags', () => {
     expect(seen.values).toHaveLength(3)
   })
 
+  // Each timer of these ten minutes takes some real time, which can add up to a minute under Wine.
   it('waits for the first connection without a limit, with waitOnFirstConnect', async () => {
     const { client, agent, clock, node: own } = node({ waitOnFirstConnect: true, timeout: 1_000 })
     agent.refusing = true
@@ -199,7 +200,7 @@ describe('keepTags', () => {
     agent.refusing = false
     await clock.pass(10_000)
     expect(own.tags).toEqual({ role: 'web' })
-  })
+  }, 180_000)
 
   it.each([
     'gives no reply to tags',

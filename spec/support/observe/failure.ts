@@ -5,10 +5,10 @@ import { valuesOf } from './values'
 /**
  * The error with which an Observable ends. It has to be an error of serfx; any other error, or none, fails the spec.
  */
-export async function failureOf(source$: Observable<unknown>): Promise<SerfError> {
+export async function failureOf(source$: Observable<unknown>, deadline?: number): Promise<SerfError> {
   let values: unknown[]
   try {
-    values = await valuesOf(source$)
+    values = await valuesOf(source$, deadline)
   } catch (error) {
     if (error instanceof SerfError) return error
     throw error
