@@ -41,8 +41,8 @@ const config: Config = {
   // For `npm run coverage`.
   collectCoverageFrom: ['lib/**/*.ts'],
   coverageReporters: ['text-summary', 'html', 'json'],
-  // Specs mostly wait for agents, so more of them run at once than there are processors. Not on Windows: under
-  // Wine, a script then starts so slowly that specs miss their deadlines.
+  // Specs mostly wait for agents, so four run at once even on two processors. Windows gets at most one worker per
+  // processor, because scripts start slowly under Wine, and specs would miss their deadlines.
   maxWorkers: process.platform === 'win32' ? Math.min(4, availableParallelism()) : 4,
   // Nothing is left open when a worker is told to end, yet a busy machine may take longer than the half second
   // after which jest says so.

@@ -190,7 +190,7 @@ describe('keepTags', () => {
     expect(seen.values).toHaveLength(3)
   })
 
-  // Each timer of these ten minutes takes some real time, which can add up to a minute under Wine.
+  // The manual clock needs some real time for each timer, so this spec can take over a minute under Wine.
   it('waits for the first connection without a limit, with waitOnFirstConnect', async () => {
     const { client, agent, clock, node: own } = node({ waitOnFirstConnect: true, timeout: 1_000 })
     agent.refusing = true
