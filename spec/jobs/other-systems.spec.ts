@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { renameSync, writeFileSync } from 'node:fs'
 import { SerfError } from 'serfx'
 import { jobControl } from 'serfx/jobs'
 import { thrown } from '../support/observe/thrown'
@@ -73,8 +73,12 @@ needs('unix').describe('in a sandbox of macOS that cannot start ps', () => {
     const job = folder.job({ command: ['sleep', '300'] })
     job.start()
     const { pid, ppid } = await runs(job)
-    for (const one of [ppid, pid]) endProcess(one)
+    // Without `ps`, a zombie counts as alive, and in a container process 1 may never reap an orphan. So the supervisor
+    // must outlive its command. It finds no state file, and exits without recording the end, as if it had been killed.
+    renameSync(folder.at('state.json'), folder.at('hidden.json'))
+    endProcess(pid)
     await until('both have ended', () => !isAlive(pid) && !isAlive(ppid))
+    renameSync(folder.at('hidden.json'), folder.at('state.json'))
     await until('it is lost', () => inSandbox(() => job.state().status) === 'lost')
     expect(inSandbox(() => job.reap())).toBe('success')
   })
