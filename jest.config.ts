@@ -1,6 +1,8 @@
 /** @jest-config-loader esbuild-register */
-import { availableParallelism } from 'node:os'
 import type { Config } from 'jest'
+
+// Node 22 and later first try to load this file themselves, and warn if it has an `import` or `export` of a value.
+const os = process.getBuiltinModule('node:os')
 
 // `AGENTS=test` is for a machine without Serf: specs that need the real agent alone count as skipped there.
 if (process.env['AGENTS'] === 'test') process.env['MISSING_PROGRAMS'] ??= 'serf'
@@ -43,7 +45,7 @@ const config: Config = {
   coverageReporters: ['text-summary', 'html', 'json'],
   // Specs mostly wait for agents, so four run at once even on two processors. Windows gets at most one worker per
   // processor, because scripts start slowly under Wine, and specs would miss their deadlines.
-  maxWorkers: process.platform === 'win32' ? Math.min(4, availableParallelism()) : 4,
+  maxWorkers: process.platform === 'win32' ? Math.min(4, os.availableParallelism()) : 4,
   // Nothing is left open when a worker is told to end, yet a busy machine may take longer than the half second
   // after which jest says so.
   workerGracefulExitTimeout: 10_000,
@@ -51,5 +53,4 @@ const config: Config = {
   testTimeout: 60_000,
 }
 
-// Not `export default`, which Node 22 and 24 would take for an ES module and warn about.
 module.exports = config
