@@ -25,7 +25,10 @@ test.each([
   ['examples/dashboard/README.md', 'examples/dashboard/package.json'],
 ])('%s installs the file that npm packs from %s, by its name', (page, manifest) => {
   const { name, version } = JSON.parse(read(manifest)) as { name: string; version: string }
-  const commands = commandsOf(page).join('\n')
-  expect(commands.match(/[^\s/]+\.tgz/g)).toEqual([`${name}-${version}.tgz`])
-  expect(commands).not.toContain('$') // cmd has no `$(…)` and no `$file`.
+  const commands = commandsOf(page)
+  const files = commands.join('\n').match(/[^\s/]+\.tgz/g) ?? []
+  // Once the package is on npm, the page needs no packed file.
+  const isFromNpm = files.length === 0 && commands.includes(`npm install ${name} rxjs`)
+  expect(files).toEqual(isFromNpm ? [] : [`${name}-${version}.tgz`])
+  expect(commands.join('\n')).not.toContain('$') // cmd has no `$(…)` and no `$file`.
 })
