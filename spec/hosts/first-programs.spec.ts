@@ -1,5 +1,5 @@
 import { release, type } from 'node:os'
-import { allAlive, serfMembers, startAgent, startCluster } from '../support/hosts/cluster'
+import { allAlive, killAgent, serfMembers, startAgent, startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { fromManual, withPathsOf } from '../support/hosts/manual'
@@ -46,6 +46,24 @@ it.concurrent('follow.mjs prints who joins, fails and leaves, as serf members do
     expected,
   )
 })
+
+it.concurrent(
+  'follow.mjs prints that a member is removed if the restarted agent does not find it',
+  async () => {
+    await using network = await startCluster(2)
+    const [here, gone] = [network.host(1), network.host(2)]
+    const follow = here.node(fromManual('follow.mjs'))
+    await follow.printed(`${gone.name} alive`)
+
+    await killAgent(here)
+    await gone.powerOff()
+    await startAgent(network, here)
+    await eventually(() => {
+      const lines = follow.lines.filter((line) => line.startsWith(`${gone.name} `))
+      expect(lines).toEqual([`${gone.name} alive`, `${gone.name} removed`])
+    })
+  },
+)
 
 it.concurrent('ask.mjs prints the answers of answer.mjs on the other hosts', async () => {
   await using network = await startCluster(3)
