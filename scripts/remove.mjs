@@ -1,7 +1,8 @@
 import { rmSync } from 'node:fs'
 
 /**
- * Deletes a file or a folder, if it exists. It retries, because on Windows a virus scanner may have a new file open.
+ * Deletes a file or a folder, if it exists. It asks Node to retry, because on Windows a virus scanner may have a new
+ * file open. Node 24 does not retry after "permission denied" there (nodejs/node issue 64016).
  * @param {string} path
  */
 export function remove(path) {
