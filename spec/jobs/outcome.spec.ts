@@ -5,6 +5,7 @@ import { bootId, processesOf } from '../../lib/jobs/processes'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
 import { becomes, ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
+import { PERMISSION_FLAG } from '../support/run/permission-flag'
 import { endProcess, isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
 
@@ -102,15 +103,14 @@ describe('the end of the command is recorded', () => {
       const job = new (require(process.argv[1]).AsyncJob)({ command: ['true'], state: process.argv[2] })
       console.log(job.start())
       const timer = setInterval(() => {
-        if (!/finished|failed/.test(job.state().status)) return
+        if (!/finished|failed|lost/.test(job.state().status)) return
         clearInterval(timer)
         console.log(job.state().status, job.reap())
       }, 20)`
-    const isOld = Number(process.versions.node.split('.')[0]) < 23
     const rights = ['--allow-fs-read=*', `--allow-fs-write=${folder.path}/`, '--allow-child-process']
-    const flags = [isOld ? '--experimental-permission' : '--permission', '--no-warnings', ...rights]
+    const flags = [PERMISSION_FLAG, '--no-warnings', ...rights]
     const args = [...flags, '-e', script, '--', file, folder.at('state.json')]
-    const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+    const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 50_000 })
     expect(stdout + stderr).toBe('success\nfinished success\n')
     expect(readdirSync(folder.path)).toEqual(['jobs.cjs'])
   })
