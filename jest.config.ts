@@ -10,6 +10,10 @@ if (process.env['AGENTS'] === 'test') process.env['MISSING_PROGRAMS'] ??= 'serf'
 // No spec leaves the machine, and Node takes three times as long to start if it has to read these certificates.
 delete process.env['NODE_EXTRA_CA_CERTS']
 
+// These belong to the user's own agent. Specs must not reach it, and their agents would refuse its key.
+delete process.env['SERF_RPC_ADDR']
+delete process.env['SERF_RPC_AUTH']
+
 const config: Config = {
   ...(process.env['MISSING_PROGRAMS'] && {
     testEnvironment: '<rootDir>/spec/support/run/without-programs.ts',

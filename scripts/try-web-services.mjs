@@ -31,6 +31,10 @@ import { TestAgent } from 'serfx/testing'
  * @property {string[]} [parent] A program that starts the service, and passes the signal on.
  */
 
+// These belong to the user's own agent. Even a build would read them, because Next.js loads the routes.
+delete process.env.SERF_RPC_ADDR
+delete process.env.SERF_RPC_AUTH
+
 const run = promisify(execFile)
 const root = resolve(import.meta.dirname, '..')
 const work = mkdtempSync(join(tmpdir(), 'serfx-web-'))
@@ -188,7 +192,7 @@ function checkHeaders(headers) {
 async function tryOut(folder, { start }, { signal, parent = [] }) {
   const agent = await TestAgent.start({ name: 'web-1', members: [{ name: 'web-2' }] })
   const port = await freePort()
-  const address = { PORT: String(port), SERF_RPC_ADDR: `${agent.host}:${agent.port}`, SERF_RPC_AUTH: '' }
+  const address = { PORT: String(port), SERF_RPC_ADDR: `${agent.host}:${agent.port}` }
   const service = spawn(process.execPath, [...parent, ...start], {
     cwd: folder,
     env: { ...process.env, ...address, HOST: '127.0.0.1' },
