@@ -25,7 +25,7 @@ async function main(): Promise<void> {
   await using agent = await SerfAgent.start({ profile: 'lan', config: { event_handlers: ['true'] } })
   const host = `${agent.host}:${agent.port}`
   await lastValueFrom(
-    connect({ host }, ({ event }) =>
+    connect({ host, authKey: '' }, ({ event }) =>
       range(200).pipe(concatMap(() => event('deploy', 'v1', { coalesce: false }))),
     ),
   )

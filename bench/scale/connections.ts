@@ -32,7 +32,7 @@ export async function manyConnections(): Promise<void> {
 async function open(port: number, count: number): Promise<Connection[]> {
   const connections: Connection[] = []
   for (let opened = 0; opened < count; opened++) {
-    const connection = await firstValueFrom(connect({ port, authKey: '' }))
+    const connection = await firstValueFrom(connect({ host: '127.0.0.1', port, authKey: '' }))
     await firstValueFrom(connection.members())
     connections.push(connection)
   }

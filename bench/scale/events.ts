@@ -13,7 +13,7 @@ const MAX_GROWTH = 20
 export async function manyEvents(): Promise<void> {
   const agent = await TestAgent.start()
   try {
-    const connection = await firstValueFrom(connect({ port: agent.port, authKey: '' }))
+    const connection = await firstValueFrom(connect({ host: agent.host, port: agent.port, authKey: '' }))
     let received = 0
     let inOrder = true
     const streaming = connection.stream('user').subscribe(({ ltime }) => {

@@ -14,7 +14,7 @@ export async function manyMembers(): Promise<void> {
   const { value: agent, ms: starting } = await timed(() => TestAgent.start({ members }))
   report('100,000 members: start of the agent', `${starting.toFixed(0)} ms`)
   try {
-    const connection = await firstValueFrom(connect({ port: agent.port, authKey: '' }))
+    const connection = await firstValueFrom(connect({ host: agent.host, port: agent.port, authKey: '' }))
     const first = await timed(() => firstValueFrom(connection.members()))
     report('100,000 members: first list (the agent encodes it)', `${first.ms.toFixed(0)} ms`)
     expectThat('the list is complete', first.value.length === MEMBERS)

@@ -18,7 +18,7 @@ export async function membershipUnderChurn(): Promise<void> {
   ] as const) {
     const agent = fork(join(__dirname, 'agent-process.ts'), [count, CHANGES_PER_SECOND, script].map(String))
     const [port] = (await once(agent, 'message')) as [number]
-    const client = createClient({ port, authKey: '' })
+    const client = createClient({ host: '127.0.0.1', port, authKey: '' })
     let maps = 0
     client.membership().subscribe(() => maps++)
     while (maps === 0) await wait(10)

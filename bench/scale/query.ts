@@ -10,7 +10,7 @@ export async function manyAnswers(): Promise<void> {
   const agent = await TestAgent.start({ members: Array.from({ length: NODES - 1 }, () => ({})) })
   try {
     agent.onQuery('who', ({ node }) => `I am ${node}`)
-    const connection = await firstValueFrom(connect({ port: agent.port, authKey: '' }))
+    const connection = await firstValueFrom(connect({ host: agent.host, port: agent.port, authKey: '' }))
     let last = 0
     const start = performance.now()
     const answers$ = connection.query('who', undefined, { requestAck: true, timeout: 3_000 }).pipe(
