@@ -33,7 +33,8 @@ function installPackage(): void {
 /** What `npm pack` would pack, and the size of the tarball in bytes. */
 export function packListing(): { files: { path: string }[]; size: number } {
   const { stdout } = npm(['pack', '--dry-run', '--json', '--ignore-scripts'], root)
-  return (JSON.parse(stdout) as [ReturnType<typeof packListing>])[0]
+  // npm 10 and 11 print an array, and npm 12 an object with the package's name as its key.
+  return Object.values(JSON.parse(stdout) as object)[0] as ReturnType<typeof packListing>
 }
 
 /** Installs packages of this checkout in a folder, with their dependencies. Links would not work under Wine. */
