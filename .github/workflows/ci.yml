@@ -16,7 +16,8 @@ concurrency:
 jobs:
   test:
     name: Node ${{ matrix.node }}
-    runs-on: ubuntu-latest
+    # Pinned, because the host's AppArmor profiles also apply inside a privileged container.
+    runs-on: ubuntu-24.04
     # The image has the agent that the specs run against, as Debian packages it.
     container:
       image: node:${{ matrix.node }}-bookworm

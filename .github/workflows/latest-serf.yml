@@ -11,7 +11,8 @@ permissions:
 
 jobs:
   try-serf:
-    runs-on: ubuntu-latest
+    # Pinned, because the host's AppArmor profiles also apply inside a privileged container.
+    runs-on: ubuntu-24.04
     container:
       image: node:24-bookworm
       # The specs in spec/hosts make namespaces, which Docker forbids by default.
