@@ -9,6 +9,8 @@ const root = join(__dirname, '../../..')
 /** For each piece of the manual that runs on hosts, a text that only this piece contains, on whichever page it is. */
 const MARKS = {
   'follow.mjs': '// follow.mjs',
+  'first-agent.sh': 'serf agent -bind=127.0.0.1\n',
+  'second-agent.sh': 'serf agent -node=web-2',
   'answer.mjs': '// answer.mjs',
   'ask.mjs': '// ask.mjs',
   'upcase.mjs': '// upcase.mjs',
