@@ -3,7 +3,9 @@ import { once } from 'node:events'
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { TestAgent } from 'serfx/testing'
+import { SerfAgent } from '../support/agents/serf-agent'
 import { replaced } from '../support/hosts/manual'
+import { needs } from '../support/run/needs'
 import { copyPackages, packedFolder } from '../support/run/packed'
 import { withoutSerf } from '../support/run/processes'
 import { snippets } from '../support/run/snippets'
@@ -21,7 +23,7 @@ function save(name: string, edit = (code: string) => code): string {
   return name
 }
 
-function start(agent: TestAgent, ...words: string[]) {
+function start(agent: TestAgent | SerfAgent, ...words: string[]) {
   const env = { ...withoutSerf(process.env), SERF_RPC_ADDR: `${agent.host}:${agent.port}` }
   const child = spawn(process.execPath, words, { cwd: folder, env })
   const output = { stdout: '', stderr: '' }
@@ -187,4 +189,13 @@ it('wait-for-agent.mjs waits for a late agent, and ends with status 1 when its t
     status: 0,
     stdout: expect.stringContaining('running on web-1'),
   })
+})
+
+needs('unix').it('failed.mjs gives up on a frozen agent after 5 s, and prints CRITICAL', async () => {
+  await using agent = await SerfAgent.start()
+  await agent.freeze()
+  await using check = start(agent, save('failed.mjs'), '1')
+  const { status, stdout, stderr } = await check.ended
+  expect(stdout).toMatch(/^CRITICAL: .* within 5000 ms/)
+  expect([status, stderr]).toEqual([2, ''])
 })
