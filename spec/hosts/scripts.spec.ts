@@ -98,5 +98,9 @@ it.concurrent(
     await hasTags({ role: 'web', port: '8080' })
     await host.serf('tags', '-set', 'maintenance=yes').succeeded()
     await hasTags({ maintenance: 'yes' })
+    await host.serf('tags', '-set', 'maintenance=').succeeded()
+    await hasTags({ maintenance: '', role: 'web', port: '8080' })
+    await host.serf('tags', '-set', 'maintenance=no').succeeded()
+    await hasTags({ maintenance: 'no' })
   },
 )
