@@ -67,7 +67,7 @@ describe('the queries of an agent without a peer, except for ask and gather with
       await joined(second, first)
       await second.stop()
       using asker = await opened(first)
-      // With the profile `local`, it still sends to a failed node for 15 s (memberlist/config.go, `GossipToTheDeadTime`).
+      // The profile `local` sends to a failed node for 15 s more (memberlist/config.go, `GossipToTheDeadTime`).
       const keepsQueries = async () => {
         await valuesOf(asker.query('probe', '', { timeout: 1_000 }))
         return Number((await valueOf(asker.stats())).serf['query_queue']) >= 3
