@@ -14,7 +14,9 @@ export async function manyMembers(): Promise<void> {
   const { value: agent, ms: starting } = await timed(() => TestAgent.start({ members }))
   report('100,000 members: start of the agent', `${starting.toFixed(0)} ms`)
   try {
-    const connection = await firstValueFrom(connect({ host: agent.host, port: agent.port, authKey: '' }))
+    const { host, port } = agent
+    // On a slow machine, such a list takes longer than the default timeout.
+    const connection = await firstValueFrom(connect({ host, port, authKey: '', timeout: 120_000 }))
     const first = await timed(() => firstValueFrom(connection.members()))
     report('100,000 members: first list (the agent encodes it)', `${first.ms.toFixed(0)} ms`)
     expectThat('the list is complete', first.value.length === MEMBERS)
