@@ -2,6 +2,7 @@ import type { Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
 import { fleet } from '../../../examples/dashboard/server/fleet'
 import { API, dashboardOf, event, filledForm, member, names, post } from '../dashboard'
+import { startSeparateAgent } from '../separate-agent'
 import { built, open } from './browser'
 
 const LAPTOP = { width: 1366, height: 650 }
@@ -168,14 +169,16 @@ it.concurrent('a link scrolls to its member, and a filter or a new order scrolls
   }
 })
 
-// Not concurrent: while other specs block this process, the dashboard would miss its agent's heartbeat.
+// So many members can block this process for seconds on a busy machine. An agent in it would then miss the dashboard's
+// heartbeat. For the same reason, this spec does not run beside the others.
 it('an outage among 2,000 members shows its size and its zone', async () => {
-  await using agent = await startFleet(2_000)
+  const members = fleet(2_000)
+  await using agent = await startSeparateAgent({ name: API, members })
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url, LAPTOP)
   await page.locator('.summary').getByText('2,000').waitFor()
-  const inZone = agent.members.filter(({ tags }) => tags['zone'] === 'eu-west-1b')
-  for (const { name } of inZone.slice(0, 300)) agent.fail(name)
+  const inZone = members.filter(({ tags }) => tags.zone === 'eu-west-1b').map(({ name }) => name)
+  agent.fail(...inZone.slice(0, 300))
   const failed = page.locator('.summary [data-value=failed]')
   await failed.getByText('of 2,000, all in zone eu-west-1b').waitFor()
   expect(await page.title()).toBe(`300 failed · ${API}`)
