@@ -23,7 +23,8 @@ needs('unix').it(
   'the package needs no other one, shows an agent or a demo cluster, and ends when it is told to',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'serfx-dashboard-'))
-    npm(['pack', '--silent', './examples/dashboard', '--pack-destination', folder], ROOT)
+    const pack = ['pack', '--silent', '--ignore-scripts=false', './examples/dashboard']
+    npm([...pack, '--pack-destination', folder], ROOT)
     const [packed = ''] = readdirSync(folder)
     writeFileSync(join(folder, 'package.json'), '{}')
     npm(['install', '--silent', '--offline', '--no-audit', `./${packed}`], folder)

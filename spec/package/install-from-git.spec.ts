@@ -26,7 +26,7 @@ async function smallRepository(folder: string): Promise<void> {
   )
   cpSync(join(root, 'scripts/build-git-dependency.mjs'), join(folder, 'scripts/build-git-dependency.mjs'))
   const git = ['-c', 'user.name=spec', '-c', 'user.email=spec@localhost']
-  for (const args of [['init'], ['add', '.'], ['commit', '--message', 'all']])
+  for (const args of [['init'], ['add', '.'], ['commit', '--no-gpg-sign', '--message', 'all']])
     await run('git', [...git, ...args], { cwd: folder })
 }
 
@@ -38,8 +38,12 @@ it('serfx is built when it is installed from git, without a warning, but not by 
     mkdirSync(app)
     writeFileSync(join(app, 'package.json'), '{ "private": true }')
     const install = ['install', '--offline', '--no-audit', '--no-fund']
-    const { stderr } = npm([...install, '--allow-git=all', `git+${pathToFileURL(repository).href}`], app)
+    // The user may have turned scripts off. A flag would not reach the second npm, which builds the clone.
+    const withScripts = { npm_config_ignore_scripts: 'false' }
+    const address = `git+${pathToFileURL(repository).href}`
+    const { stderr } = npm([...install, '--allow-git=all', address], app, withScripts)
     npm(install, repository)
+    npm(['run', 'preprepare'], repository) // With scripts off, the install has not run it.
     expect(stderr).not.toContain('serfx@')
     expect(readFileSync(join(app, 'node_modules/serfx/dist/index.js'), 'utf8')).toContain('built')
     expect(existsSync(join(repository, 'dist'))).toBe(false)
