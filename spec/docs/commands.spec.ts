@@ -32,3 +32,14 @@ test.each([
   expect(files).toEqual(isFromNpm ? [] : [`${name}-${version}.tgz`])
   expect(commands.join('\n')).not.toContain('$') // cmd has no `$(…)` and no `$file`.
 })
+
+// With `ignore-scripts` in a user's .npmrc, a plain `npm pack` succeeds, but packs no code.
+test.each(['README.md', 'CONTRIBUTING.md', 'docs/install.md', 'examples/dashboard/README.md'])(
+  '%s turns scripts on for each npm pack, and for no other command',
+  (page) => {
+    const commands = commandsOf(page).flatMap((line) => line.split('&&'))
+    const packs = commands.filter((command) => command.includes('npm pack'))
+    expect(packs).not.toEqual([])
+    expect(commands.filter((command) => command.includes('--ignore-scripts=false'))).toEqual(packs)
+  },
+)
