@@ -17,7 +17,7 @@ import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
 import { fromManual, replaced, runFromManual, withPathsOf } from '../support/hosts/manual'
-import type { Network } from '../support/hosts/network'
+import { Network } from '../support/hosts/network'
 import { needs } from '../support/run/needs'
 
 const { it } = needs('linux')
@@ -26,8 +26,8 @@ jest.setTimeout(SPEC_TIMEOUT)
 
 const newKey = () => randomBytes(32).toString('base64')
 const keysOf = (host: Host) => JSON.parse(host.read(KEYRING)) as string[]
-const rotate = (host: Host, NEW_KEY: string) =>
-  runFromManual(host, 'rotate-key.mjs', ['3'], { env: { NEW_KEY } })
+const rotate = (host: Host, NEW_KEY: string, members = 3) =>
+  runFromManual(host, 'rotate-key.mjs', [String(members)], { env: { NEW_KEY } })
 const outcomeOf = async (program: Child) => [await program.ended(), program.stdout + program.stderr]
 const failure = (text: string): unknown[] => [1, expect.stringContaining(text)]
 
@@ -139,6 +139,54 @@ it.concurrent('the key rotation does not lock out an agent that is stopped', asy
   expect(await outcomeOf(rotate(here, newKey()))).toEqual(failure(`not alive: ${stopped.name}`))
   expect(network.hosts.map(keysOf)).toEqual([[FIRST_KEY], [FIRST_KEY], [FIRST_KEY]])
 })
+
+/** Starts the first agent, rotates its key three times while it is alone, and returns the last key. */
+async function rotateAlone(network: Network): Promise<string> {
+  const keys = [newKey(), newKey(), newKey()] as const
+  await startAgent(network, network.host(1))
+  for (const key of keys) await rotate(network.host(1), key, 1).succeeded()
+  return keys[2]
+}
+
+/** Starts the second agent with a copy of the first one's keyring, as docs/production.md says. */
+function joinWithCopy(network: Network): Promise<Child> {
+  network.host(2).write(KEYRING, network.host(1).read(KEYRING))
+  return startAgent(network, network.host(2))
+}
+
+// An agent logs each key command, and runs them all at once (serf/internal_query.go, `stream`). So it is a matter of
+// chance which key it ends up with.
+const KEY_COMMAND = /Received (install|use|remove)-key query/
+
+it.concurrent('a node that joins a lone agent runs the commands of earlier key rotations', async () => {
+  await using network = await Network.start(2)
+  await rotateAlone(network)
+  const joined = await joinWithCopy(network)
+  await eventually(() => expect(joined.stdout).toMatch(KEY_COMMAND))
+})
+
+it.concurrent(
+  'a node keeps the current key if the lone agent has restarted after its key rotations',
+  async () => {
+    await using network = await Network.start(2)
+    const first = network.host(1)
+    const key = await rotateAlone(network)
+    agentOf(first).signal('SIGTERM')
+    await agentOf(first).ended()
+    await startAgent(network, first)
+
+    const joined = await joinWithCopy(network)
+    await allAlive(network.hosts)
+    // Once the queue is empty and a newer query has arrived, no old command is under way.
+    await eventually(async () => {
+      expect((await first.serf('info').succeeded()).join()).toContain('query_queue = 0')
+    })
+    await first.serf('query', '-timeout=100ms', 'newer').succeeded()
+    await joined.printed('query: newer')
+    expect(joined.stdout).not.toMatch(KEY_COMMAND)
+    expect(network.hosts.map(keysOf)).toEqual([[key], [key]])
+  },
+)
 
 it.concurrent(
   'every-node.mjs ends with status 0 only if the job has started, or succeeded, everywhere',
