@@ -39,7 +39,8 @@ test.each(['README.md', 'CONTRIBUTING.md', 'docs/install.md', 'examples/dashboar
   (page) => {
     const commands = commandsOf(page).flatMap((line) => line.split('&&'))
     const packs = commands.filter((command) => command.includes('npm pack'))
-    expect(packs).not.toEqual([])
+    // Once the package is on npm, a page may install it from there instead.
+    expect(packs.length > 0 || commands.includes('npm install serfx rxjs')).toBe(true)
     expect(commands.filter((command) => command.includes('--ignore-scripts=false'))).toEqual(packs)
   },
 )
