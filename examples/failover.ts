@@ -2,8 +2,8 @@
 //
 //   npx tsx examples/failover.ts 10.0.0.1:7373 10.0.0.2:7373 10.0.0.3:7373
 //
-// Stop the agent whose name it prints, and run `serf event deploy v1` beside another one: the program still receives
-// the event. Without addresses it uses $SERF_RPC_ADDR.
+// Stop the agent whose name it prints, and run `serf event -coalesce=false deploy v1` beside another one: the program
+// still receives the event. Without addresses it uses $SERF_RPC_ADDR.
 //
 // The agents must have no script that gets this event: see "Scripts and streams" in docs/streams.md.
 import { createClient } from 'serfx'
