@@ -154,8 +154,8 @@ function joinWithCopy(network: Network): Promise<Child> {
   return startAgent(network, network.host(2))
 }
 
-// An agent logs each key command, and runs them all at once (serf/internal_query.go, `stream`). So it is a matter of
-// chance which key it ends up with.
+// These specs look for the commands in the log, because the resulting keyring is a matter of chance: an agent runs them
+// all at once (serf/internal_query.go, `stream`).
 const KEY_COMMAND = /Received (install|use|remove)-key query/
 
 it.concurrent('a node that joins a lone agent runs the commands of earlier key rotations', async () => {

@@ -169,8 +169,7 @@ it.concurrent('a link scrolls to its member, and a filter or a new order scrolls
   }
 })
 
-// So many members can block this process for seconds on a busy machine. An agent in it would then miss the dashboard's
-// heartbeat. For the same reason, this spec does not run beside the others.
+// Not concurrent: on a busy machine, 2,000 members can block this process, and with it the agents of the other specs.
 it('an outage among 2,000 members shows its size and its zone', async () => {
   const members = fleet(2_000)
   await using agent = await startSeparateAgent({ name: API, members })
