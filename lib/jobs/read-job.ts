@@ -8,11 +8,16 @@ export function readJob(path: string): JobRecord {
   const record = readRecord(path)
   const error = whyLost(record)
   if (error === undefined) return record
-  // The supervisor may have recorded the end of the job, and exited, since the first read.
+  // Since the first read, the supervisor may have recorded the end of the job and exited. Another program may even have
+  // reaped the job and started it again.
   const latest = readRecord(path)
-  if (latest.state.status !== record.state.status) return latest
+  if (latest.state.status !== record.state.status || !isSameRun(latest, record)) return latest
   return { ...record, state: { ...record.state, status: 'lost', error } }
 }
+
+/** serfx 0.2.0 and Ruby's serfx write no `id`, so only the pid of the supervisor tells their runs apart. */
+const isSameRun = (one: JobRecord, other: JobRecord): boolean =>
+  one.id === other.id && one.state.ppid === other.state.ppid
 
 function whyLost(record: JobRecord): string | undefined {
   const { status } = record.state

@@ -1,0 +1,55 @@
+import { writeFileSync } from 'node:fs'
+import type * as Fs from 'node:fs'
+import type { AsyncJob } from 'serfx/jobs'
+import { JobFolder, runs } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
+import { isAlive } from '../support/run/processes'
+import { blocked } from '../support/time/blocked'
+
+const { it } = needs('unix')
+const fs = jest.requireActual<typeof Fs>('node:fs')
+
+afterEach(() => jest.restoreAllMocks())
+
+/** Calls `meanwhile` once, right after the next read of this file. */
+function holdUpReader(file: string, meanwhile: () => void): void {
+  const { readFileSync } = fs
+  const spy = jest.spyOn(fs, 'readFileSync').mockImplementation((path, options) => {
+    const text = readFileSync(path, options)
+    if (path === file) {
+      spy.mockRestore()
+      meanwhile()
+    }
+    return text
+  })
+}
+
+const reaches = (job: AsyncJob, status: string): void => blocked(status, () => job.state().status === status)
+
+it('a job that ends and starts again while its state is read has the state of the new run', async () => {
+  await using folder = new JobFolder()
+  const job = folder.job({ command: ['sleep', '300'] })
+  job.start()
+  const first = await runs(job)
+  holdUpReader(folder.at('state.json'), () => {
+    job.kill()
+    reaches(job, 'finished')
+    blocked('the end of the supervisor', () => !isAlive(first.ppid))
+    job.reap()
+    job.start()
+    reaches(job, 'running')
+  })
+  const state = job.state()
+  expect(state).toEqual(await runs(job))
+  expect(state.pid).not.toBe(first.pid)
+})
+
+it('so has a job of an older version, whose state file has no id', async () => {
+  await using folder = new JobFolder()
+  const file = folder.at('state.json')
+  const time = Math.floor(Date.now() / 1000)
+  const runOf = (pid: number) => ({ status: 'running', pid, ppid: pid, started: time, time })
+  writeFileSync(file, JSON.stringify(runOf(0))) // No process counts as having this pid.
+  holdUpReader(file, () => writeFileSync(file, JSON.stringify(runOf(process.pid))))
+  expect(folder.job({ command: 'true' }).state()).toEqual(runOf(process.pid))
+})
