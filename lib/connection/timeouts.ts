@@ -1,16 +1,39 @@
 import type { Clock, Timer } from '../support/clock'
 import { nextTurn } from '../support/next-turn'
-import { startTimeout } from '../support/timeout'
+import { startTimer } from '../support/timeout'
 
-/** All requests of a connection share one timer, because nearly all of them are answered in time. */
-export class Timeouts {
-  private timer: Pick<Timer, 'cancel'> | undefined
+/** What `Timeouts` needs from a request. */
+export interface TimedRequest {
+  /** `Infinity` if the shared timer does not watch the request. */
+  deadline: number
+  readonly answered: boolean
+}
+
+/** A block during the extension of the shared timer. */
+interface SecondBlock {
+  /** Requests with an earlier deadline were overdue before the block, so they have had their extension. */
+  readonly from: number
+  /** The other overdue requests are extended until this time. */
+  readonly extendedUntil: number
+}
+
+/**
+ * All requests of a connection share one timer, because nearly all of them are answered in time. If that timer is late,
+ * the process was blocked. The timer is then extended, and no request expires meanwhile. A request whose deadline
+ * passes in a second block has gained nothing from that, so it gets an extension with a separate timer.
+ */
+export class Timeouts<R extends TimedRequest = TimedRequest> {
+  private timer: Timer | undefined
   private firesAt = Infinity
+  private extendedUntil: number | undefined
+  private secondBlock: SecondBlock | undefined
+  private readonly separateTimers = new Set<Timer>()
 
-  /** @param expire Ends the requests whose deadline has come, and returns the earliest deadline of the others. */
+  /** @param pending Returns the requests that have not ended. */
   constructor(
     private readonly clock: Clock,
-    private readonly expire: (now: number) => number,
+    private readonly pending: () => readonly R[],
+    private readonly expire: (requests: readonly R[]) => void,
   ) {}
 
   /** Returns the deadline for a timeout in ms; 0 is no limit. */
@@ -23,23 +46,75 @@ export class Timeouts {
 
   stop(): void {
     this.timer?.cancel()
+    for (const timer of this.separateTimers) timer.cancel()
   }
 
-  private fireBy(deadline: number, delay: number): void {
+  private fireBy(deadline: number, delay = Math.max(0, deadline - this.clock.now())): void {
     if (deadline >= this.firesAt) return
     this.timer?.cancel()
-    this.setTimer(deadline, delay)
+    this.firesAt = deadline
+    this.timer = startTimer(delay, this.clock, (extension) => this.onTimer(extension))
   }
 
-  private setTimer(firesAt: number, delay: number): void {
-    this.firesAt = firesAt
-    // A reply that has come in time may still be unread. Node reads it before the next turn.
-    this.timer = startTimeout(delay, this.clock, () => nextTurn(() => this.onTimer()))
+  private onTimer(extension: number): void {
+    const now = this.clock.now()
+    if (extension > 0) this.onBlock(now + extension)
+    const reached = Math.max(now, this.firesAt) // Node can fire a timer a little early.
+    if (this.extendedUntil !== undefined && reached < this.extendedUntil) {
+      // The timer goes on firing at each deadline, because only a late timer shows a second block.
+      this.firesAt = Infinity
+      this.fireBy(Math.min(this.earliestAfter(reached), this.extendedUntil))
+    } else {
+      // A reply that has come in time may still be unread. Node reads it before the next turn.
+      nextTurn(() => this.endOverdue(now))
+    }
   }
 
-  private onTimer(): void {
+  private onBlock(extendedUntil: number): void {
+    if (this.extendedUntil === undefined) this.extendedUntil = extendedUntil
+    else {
+      const first = this.secondBlock ?? { from: this.firesAt, extendedUntil }
+      this.secondBlock = { from: first.from, extendedUntil: Math.max(first.extendedUntil, extendedUntil) }
+    }
+  }
+
+  /** @param firedAt When the timer fired. The socket has been read since, but a block may have followed that read. */
+  private endOverdue(firedAt: number): void {
+    const { from = Infinity, extendedUntil = firedAt } = this.secondBlock ?? {}
+    this.extendedUntil = this.secondBlock = undefined
     this.firesAt = Infinity
-    const earliest = this.expire(this.clock.now())
-    this.fireBy(earliest, Math.max(0, earliest - this.clock.now()))
+    const now = this.clock.now()
+    const toExtend: R[] = []
+    const unread: R[] = []
+    const expired: R[] = []
+    for (const request of this.pending().filter(({ deadline }) => deadline <= now)) {
+      const { answered, deadline } = request
+      // Of the requests that have a reply, only a query has a deadline.
+      if (answered && deadline > firedAt) unread.push(request)
+      else if (!answered && deadline >= from && extendedUntil > firedAt) toExtend.push(request)
+      else expired.push(request)
+      request.deadline = Infinity
+    }
+    if (toExtend.length > 0) this.extendSeparately(toExtend, extendedUntil - firedAt)
+    if (unread.length > 0) nextTurn(() => this.expire(unread))
+    this.expire(expired)
+    // A subscriber may have ended or started requests meanwhile, so the list is read again.
+    this.fireBy(this.earliestAfter(-Infinity))
+  }
+
+  /** The shared timer must stay free, so that it can be extended for the next requests. */
+  private extendSeparately(requests: readonly R[], delay: number): void {
+    const timer = this.clock.after(delay, () => {
+      this.separateTimers.delete(timer)
+      nextTurn(() => this.expire(requests.filter(({ answered }) => !answered)))
+    })
+    this.separateTimers.add(timer)
+  }
+
+  private earliestAfter(time: number): number {
+    return this.pending().reduce(
+      (earliest, { deadline }) => (deadline > time ? Math.min(earliest, deadline) : earliest),
+      Infinity,
+    )
   }
 }

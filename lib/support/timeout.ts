@@ -10,9 +10,11 @@ const USUAL_DELAY = 10
 /** In ms. A healthy agent replies to most commands well within this time. */
 const LONGEST_EXTENSION = 5_000
 
+/** For how many ms the process counts as blocked if a timer is `overdue` ms late. */
+export const blockedFor = (overdue: number): number => (overdue > USUAL_DELAY ? overdue : 0)
+
 /** For how many ms a timeout is extended that is noticed `overdue` ms late. */
-export const extensionAfter = (overdue: number): number =>
-  overdue > USUAL_DELAY ? Math.min(overdue, LONGEST_EXTENSION) : 0
+export const extensionAfter = (overdue: number): number => Math.min(blockedFor(overdue), LONGEST_EXTENSION)
 
 /** The ms that remain until a deadline, or else its extension. At least 1, because 0 means no limit. */
 export function timeUntil(deadline: number, clock: Clock): number {
@@ -20,11 +22,15 @@ export function timeUntil(deadline: number, clock: Clock): number {
   return Math.ceil(Math.max(1, left, extensionAfter(-left)))
 }
 
+/** Calls back after `delay` ms, with the extension for a timeout that ends then. It is 0 if the timer is on time. */
+export function startTimer(delay: number, clock: Clock, callback: (extension: number) => void): Timer {
+  const deadline = clock.now() + delay
+  return clock.after(delay, () => callback(extensionAfter(clock.now() - deadline)))
+}
+
 /** Calls back after `delay` ms, or later if the process was blocked. */
 export function startTimeout(delay: number, clock: Clock, callback: () => void): Pick<Timer, 'cancel'> {
-  const deadline = clock.now() + delay
-  let timer = clock.after(delay, () => {
-    const extension = extensionAfter(clock.now() - deadline)
+  let timer = startTimer(delay, clock, (extension) => {
     if (extension > 0) timer = clock.after(extension, callback)
     else callback()
   })

@@ -74,6 +74,16 @@ describe('a process that is too busy to read', () => {
     expect(stream.error).toBeUndefined()
   })
 
+  test('sends each of three commands that are followed by a block', async () => {
+    using client = createClient({ port: agent.port, timeout: 500 })
+    await until('a connection', () => valueOf(client.stats()).catch(() => undefined))
+    for (const step of ['build', 'migrate', 'restart']) {
+      const announced = valueOf(client.event(step))
+      block(2_500)
+      await expect(announced).resolves.toBeUndefined()
+    }
+  })
+
   test.each([
     [600, 100],
     [60_000, 5_000],

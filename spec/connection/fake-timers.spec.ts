@@ -3,9 +3,12 @@ import { take } from 'rxjs'
 import type * as Serfx from 'serfx'
 import { connect, createClient, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
+import { nextTurn } from '../../lib/support/next-turn'
 import { SerfAgent } from '../support/agents/serf-agent'
+import { observe } from '../support/observe/recording'
 import { valueOf, valuesOf } from '../support/observe/values'
 import { Peer } from '../support/peers/peer'
+import { ready } from '../support/peers/ready'
 
 describe('the fake timers of a test runner', () => {
   let agent: SerfAgent
@@ -92,6 +95,17 @@ describe('the fake timers of a test runner', () => {
     answering.onQuery('load', () => '1')
     jest.useFakeTimers()
     expect((await valuesOf(client.queryProgress('load'))).at(-1)).toMatchObject({ done: true, missing: [] })
+  })
+
+  it('do not look like a block when they jump past the timer of an earlier command', async () => {
+    jest.useFakeTimers()
+    const { connection } = await ready({ timeout: 5_000 })
+    jest.advanceTimersByTime(1_000)
+    const members = observe(connection.members())
+    jest.advanceTimersByTime(60_000)
+    await new Promise<void>(nextTurn)
+    expect(members.error).toMatchObject({ code: 'TIMEOUT' })
+    connection.close()
   })
 
   it('rule the deadlines', async () => {

@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '../../../lib/support/clock'
 import { settle } from './settle'
+import { turn } from './turn'
 
 interface Entry {
   at: number
@@ -36,6 +37,19 @@ export class ManualClock implements Clock {
   /** Lets so many milliseconds pass in which nothing happens, as during an `execSync`. Timers then fire late. */
   block(ms: number): void {
     this.#now += ms
+  }
+
+  /** Fires the timers that are due, as Node does at the start of a turn. */
+  fire(): void {
+    const due = [...this.#timers].filter(({ at }) => at <= this.#now).sort((a, b) => a.at - b.at)
+    for (const timer of due) if (this.#timers.delete(timer)) timer.callback()
+  }
+
+  /** One synchronous step of a busy process, and the single turn of the event loop that follows it. */
+  async step(ms: number): Promise<void> {
+    this.block(ms)
+    this.fire()
+    await turn()
   }
 
   /** Lets so many milliseconds pass, with all that happens in them. Each timer fires at its time. */
