@@ -35,6 +35,13 @@ export class WriteQueue {
     this.flush()
   }
 
+  /** Writes these requests at once. Those in the queue go on waiting. */
+  write(requests: readonly Unwritten[]): void {
+    const messages: WireValue[] = []
+    for (const request of requests) if (!request.closed) request.write(messages)
+    if (messages.length > 0 && this.socket?.writable) this.socket.write(encodeAll(messages))
+  }
+
   /**
    * A program may have restarted its agent with `execSync`. Node can begin the next turn without reading the sockets,
    * and a request that is written to a dead socket cannot be sent again.
@@ -45,8 +52,6 @@ export class WriteQueue {
     writeAtExit().delete(this.flush)
     const requests = this.waiting
     this.waiting = []
-    const messages: WireValue[] = []
-    for (const request of requests) if (!request.closed) request.write(messages)
-    if (messages.length > 0 && this.socket?.writable) this.socket.write(encodeAll(messages))
+    this.write(requests)
   }
 }

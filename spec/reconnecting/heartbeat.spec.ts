@@ -60,6 +60,42 @@ describe('heartbeat', () => {
     expect(status.values.at(-1)).toBe('ready')
   })
 
+  it.each([600, 1_200, 3_000])(
+    'keeps a healthy connection beside synchronous steps of %d ms',
+    async (step) => {
+      const { client, agent, clock, status } = virtualClient({ heartbeat: 1_000 })
+      observe(client.stream())
+      await settle()
+      for (let done = 0; done < 20; done++) await clock.step(step)
+      expect(status.values).toEqual(['idle', 'connecting', 'ready'])
+      expect(agent.asked('get-coordinate').length).toBeGreaterThan(5)
+    },
+  )
+
+  it('notices a frozen agent after two intervals, also beside synchronous steps', async () => {
+    const { client, agent, clock, status } = virtualClient({ heartbeat: 1_000 })
+    observe(client.stream())
+    await settle()
+    forget(agent)
+    for (let done = 0; done < 3; done++) await clock.step(500)
+    expect(status.values.at(-1)).toBe('ready')
+    await clock.step(500)
+    expect(status.values.at(-1)).toBe('reconnecting')
+  })
+
+  // A command that is written to a dead socket cannot be sent again, so after a block it waits for one more read.
+  it('writes the ping without the commands that wait', async () => {
+    const { client, agent, clock } = virtualClient({ heartbeat: 1_000 })
+    observe(client.stream())
+    await settle()
+    const before = agent.commands.length
+    observe(client.event('restarted'))
+    await clock.step(1_000)
+    expect(agent.commands.slice(before)).toEqual(['get-coordinate'])
+    await settle()
+    expect(agent.commands.slice(before)).toEqual(['get-coordinate', 'event'])
+  })
+
   it('ends with the connection', async () => {
     const { client, agent, clock } = virtualClient({ heartbeat: 1_000 })
     observe(client.members())

@@ -33,7 +33,8 @@ export function watchForSilence(channel: Channel, heartbeat: number): void {
     if (lastReadAt < waitingSince) channel.lose(agentSilent(channel.address, silence))
     else if (silence < interval) checkAfter(interval - silence)
     else if (heartbeat > 0 || channel.unanswered) {
-      if (heartbeat > 0) ping(channel).subscribe({ error: () => undefined })
+      // In the write queue, the ping could wait through a block, which would use up the agent's time to reply.
+      if (heartbeat > 0) channel.sendNow(PING)
       checkAfter(interval, now)
     } else checkAfter(interval)
   }
