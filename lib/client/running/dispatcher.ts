@@ -26,8 +26,9 @@ export class Dispatcher {
   /**
    * Runs a command that consists of several calls, and makes a drain wait for all of them. They share one `timeout`.
    * A query may last longer than that, so each call after a query has its own.
+   * @param excludedTime Returns how many ms since the subscription do not count towards the shared `timeout`.
    */
-  runSteps<T>(command: string, steps: Steps<T>): Observable<T> {
+  runSteps<T>(command: string, steps: Steps<T>, excludedTime = (): number => 0): Observable<T> {
     const { clock, users } = this.parts
     return defer(() => {
       const refusal = this.lifecycle.refusalOf({ endless: false })
@@ -36,7 +37,7 @@ export class Dispatcher {
       let subscribedAt: number | undefined = clock.now()
       const run: Run = (call) =>
         traced(call, this.address, (observer) => {
-          const since = subscribedAt
+          const since = subscribedAt === undefined ? undefined : subscribedAt + excludedTime()
           if (call.command === 'query') subscribedAt = undefined
           return this.begin(call, observer, since)
         })

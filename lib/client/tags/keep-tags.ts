@@ -35,6 +35,7 @@ import { warn } from '../../support/warning'
 import type { Dispatcher } from '../running/dispatcher'
 import type { OwnStreams } from '../running/own-streams'
 import type { ClientStatus } from '../status'
+import { LastChangeTimeout } from './last-change-timeout'
 import type { NodeTags, Tags } from './node-tags'
 import { answerOthers, keptByOthers } from './other-programs'
 import { WantedTags } from './wanted-tags'
@@ -43,8 +44,9 @@ import { WantedTags } from './wanted-tags'
 export interface KeepTagsOptions {
   /**
    * When this Observable emits, the tags are removed and `keepTags` completes. A tag stays if another program on the
-   * node keeps it with `keepTags` too. Removing them takes about a second. If the agent does not answer within 5 s,
-   * `keepTags` completes all the same, and the tags stay.
+   * node keeps it with `keepTags` too. Removing them takes about a second, or longer if synchronous work blocks the
+   * process. If the agent does not answer within 5 s, `keepTags` completes all the same, and the tags stay. A blocked
+   * process waits a few more turns of the event loop for that answer.
    */
   until?: Observable<unknown> | undefined
 }
@@ -61,8 +63,6 @@ export interface KeepTagsParts {
 
 /** The pause between two checks of the tags, in ms. */
 const CHECK_INTERVAL = 3_000
-/** How long the last change before the end may take, in ms. */
-const LAST_CHANGE_TIMEOUT = 5_000
 
 const checkedTags = (tags: Tags): Tags => checkDictionary(tags, 'the tags of keepTags')
 
@@ -209,14 +209,16 @@ class TagKeeper {
     const targets = this.wanted.targets()
     if (this.version === this.versionSet || targets.size === 0) return EMPTY
     const toRemove = [...targets.keys()].filter((tag) => targets.get(tag) === undefined)
+    const timeout = new LastChangeTimeout(clock)
+    const change = (run: Run): Observable<void> =>
+      concat(keptByOthers(run, toRemove).pipe(map((kept) => this.wanted.release(kept))), this.check(run))
+    const steps = (run: Run): Observable<void> => change(timeout.watch(run))
     return dispatcher
-      .runSteps('keepTags', (run) =>
-        concat(keptByOthers(run, toRemove).pipe(map((kept) => this.wanted.release(kept))), this.check(run)),
-      )
+      .runSteps('keepTags', steps, () => timeout.blockedTime)
       .pipe(
         ignoreElements(),
         catchError(() => EMPTY),
-        takeUntil(after$(LAST_CHANGE_TIMEOUT, clock)),
+        takeUntil(timeout.expired()),
       )
   }
 }

@@ -1,0 +1,158 @@
+import { Subject } from 'rxjs'
+import { type Client, type ClientOptions, createClient } from 'serfx'
+import { SerfAgent } from '../support/agents/serf-agent'
+import { observe } from '../support/observe/recording'
+import { valueOf } from '../support/observe/values'
+import { virtualClient } from '../support/peers/virtual-client'
+import { block } from '../support/time/blocked'
+import type { ManualClock } from '../support/time/manual-clock'
+import { settle } from '../support/time/settle'
+import { turn } from '../support/time/turn'
+
+describe('until of keepTags, on a real agent,', () => {
+  /** Keeps each set of tags with a call of its own. Returns a function that ends them all beside synchronous steps. */
+  async function keep(client: Client, ...tagSets: Record<string, string>[]) {
+    const stop$ = new Subject<void>()
+    const calls = tagSets.map((tags) => observe(client.keepTags(tags, { until: stop$ })))
+    for (const call of calls) await call.reaches(1)
+    return async (step: number, count = Infinity): Promise<void> => {
+      stop$.next()
+      for (let done = 0; done < count && !calls.every(({ ended }) => ended); done++) {
+        block(step)
+        await turn()
+      }
+      for (const call of calls) expect(await call.ends()).toMatchObject({ completed: true })
+    }
+  }
+
+  it('removes the tags after a block of more than 5 s', async () => {
+    await using agent = await SerfAgent.start()
+    using client = createClient({ port: agent.port })
+    const stop = await keep(client, { role: 'web' })
+    await stop(5_500, 1)
+    expect((await valueOf(client.stats())).tags).toEqual({})
+  })
+
+  it('removes the tags of two calls beside steps of 1 s', async () => {
+    await using agent = await SerfAgent.start()
+    using client = createClient({ port: agent.port })
+    const stop = await keep(client, { role: 'web' }, { port: '80' })
+    await stop(1_000)
+    expect((await valueOf(client.stats())).tags).toEqual({})
+  })
+
+  it('still leaves the tags that a successor keeps', async () => {
+    await using agent = await SerfAgent.start()
+    using client = createClient({ port: agent.port })
+    using successor = createClient({ port: agent.port })
+    const stop = await keep(client, { role: 'web', old: 'yes' })
+    await keep(successor, { role: 'web' })
+    await stop(5_500, 1)
+    expect((await valueOf(client.stats())).tags).toEqual({ role: 'web' })
+  })
+})
+
+describe('until of keepTags, in a busy process,', () => {
+  /** Keeps a tag that an agent in memory already has. `scripts` are those that its `stats` lists. */
+  async function keeping(options: ClientOptions = {}, scripts: Record<string, string> = {}) {
+    const setUp = virtualClient(options)
+    const body = { agent: { name: 'fake' }, tags: { role: 'web' }, event_handlers: scripts }
+    setUp.agent.answers.set('stats', () => ({ body }))
+    const stop$ = new Subject<void>()
+    const kept = observe(setUp.client.keepTags({ role: 'web' }, { until: stop$ }))
+    await kept.reaches(1)
+    await settle()
+    const removed = (): unknown[] =>
+      setUp.agent.asked('tags').flatMap(({ body }) => (body as { DeleteTags: string[] }).DeleteTags)
+    const endQuestion = (): void => {
+      for (const { connection, seq } of setUp.agent.asked('query'))
+        connection.reply(seq, { Type: 'done', From: '', Payload: null })
+    }
+    return { ...setUp, kept, removed, endQuestion, stop: () => stop$.next() }
+  }
+
+  /** Works in steps until `keepTags` has ended, and returns how many ms that took. */
+  async function workUntilEnd(clock: ManualClock, kept: { ended: boolean }, step: number): Promise<number> {
+    const start = clock.now()
+    for (let done = 0; done < 100 && !kept.ended; done++) await clock.step(step)
+    return clock.now() - start
+  }
+
+  it.each([
+    ['without scripts', {}],
+    ['beside a script for all queries', { 'query:': 'handler.sh' }],
+  ])('removes the tags after a block that is longer than every timeout, %s', async (_name, scripts) => {
+    const { clock, kept, removed, endQuestion, stop } = await keeping({}, scripts)
+    stop()
+    clock.block(60_000)
+    await clock.pass(1_000)
+    endQuestion()
+    await clock.pass(0)
+    expect(removed()).toEqual(['role'])
+    expect(kept.completed).toBe(true)
+  })
+
+  it('reads the end of its question, which has come during a block, before it gives up', async () => {
+    const { clock, removed, endQuestion, stop } = await keeping()
+    stop()
+    await clock.pass(800)
+    clock.block(6_000)
+    clock.fire()
+    endQuestion()
+    await clock.pass(0)
+    expect(removed()).toEqual(['role'])
+  })
+
+  describe.each([250, 1_000])('with steps of %d ms, gives up after 5 s', (step) => {
+    it.each(['frozen', 'gone'])('if the agent is %s', async (fault) => {
+      const { agent, clock, kept, stop } = await keeping({ timeout: 0 })
+      if (fault === 'frozen') agent.silent.add('stats')
+      else {
+        agent.refusing = true
+        agent.drop()
+      }
+      stop()
+      expect(await workUntilEnd(clock, kept, step)).toBe(5_000)
+      expect(kept.completed).toBe(true)
+    })
+
+    it('and a few steps if the agent freezes after its first reply', async () => {
+      const { agent, clock, kept, removed, stop } = await keeping({ timeout: 0 })
+      agent.silent.add('query')
+      stop()
+      expect(await workUntilEnd(clock, kept, step)).toBeLessThanOrEqual(5_000 + 3 * step)
+      expect(removed()).toEqual([])
+    })
+  })
+
+  it('waits 20 steps for the change itself, which needs a new connection', async () => {
+    const { agent, clock, kept, stop } = await keeping({ timeout: 0 }, { 'query:': 'handler.sh' })
+    agent.silent.add('tags')
+    stop()
+    await settle()
+    expect(await workUntilEnd(clock, kept, 1_000)).toBe(20_000)
+  })
+
+  it('gives up after 5 s in all, not counting a block, if every reply is slow', async () => {
+    const { agent, clock, kept, endQuestion, stop } = await keeping()
+    agent.silent.add('tags')
+    stop()
+    clock.block(6_100) // Its first 100 ms count.
+    await clock.pass(1_000)
+    endQuestion()
+    await clock.pass(3_899)
+    expect(kept.ended).toBe(false)
+    await clock.pass(1)
+    expect(kept.completed).toBe(true)
+  })
+
+  it('removes nothing if its question to the other programs times out', async () => {
+    const { agent, clock, kept, removed, stop } = await keeping({ timeout: 1_000 })
+    agent.silent.add('query')
+    stop()
+    clock.block(6_000)
+    await clock.pass(10_000)
+    expect(kept.completed).toBe(true)
+    expect(removed()).toEqual([])
+  })
+})
