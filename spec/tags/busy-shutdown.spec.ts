@@ -103,6 +103,22 @@ describe('until of keepTags, in a busy process,', () => {
     expect(removed()).toEqual(['role'])
   })
 
+  it('waits for the end of its question if a block has kept that from being written', async () => {
+    const { agent, clock, removed, endQuestion, stop } = await keeping()
+    agent.silent.add('stats')
+    stop()
+    await settle()
+    agent.silent.clear()
+    const stats = agent.asked('stats').at(-1)
+    stats?.connection.reply(stats.seq, { agent: { name: 'fake' } })
+    clock.block(6_000)
+    expect(agent.asked('query')).toEqual([])
+    await clock.pass(1_000)
+    endQuestion()
+    await clock.pass(0)
+    expect(removed()).toEqual(['role'])
+  })
+
   describe.each([250, 1_000])('with steps of %d ms, gives up after 5 s', (step) => {
     it.each(['frozen', 'gone'])('if the agent is %s', async (fault) => {
       const { agent, clock, kept, stop } = await keeping({ timeout: 0 })
@@ -120,7 +136,7 @@ describe('until of keepTags, in a busy process,', () => {
       const { agent, clock, kept, removed, stop } = await keeping({ timeout: 0 })
       agent.silent.add('query')
       stop()
-      expect(await workUntilEnd(clock, kept, step)).toBeLessThanOrEqual(5_000 + 3 * step)
+      expect(await workUntilEnd(clock, kept, step)).toBeLessThanOrEqual(5_000 + 5 * step)
       expect(removed()).toEqual([])
     })
   })

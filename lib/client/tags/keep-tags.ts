@@ -45,8 +45,8 @@ export interface KeepTagsOptions {
   /**
    * When this Observable emits, the tags are removed and `keepTags` completes. A tag stays if another program on the
    * node keeps it with `keepTags` too. Removing them takes about a second, or longer if synchronous work blocks the
-   * process. If the agent does not answer within 5 s, `keepTags` completes all the same, and the tags stay. A blocked
-   * process waits a few more turns of the event loop for that answer.
+   * process. If the agent does not answer within 5 s, `keepTags` completes all the same, and the tags stay. A busy
+   * process waits longer, so that it can send its requests and read the answers.
    */
   until?: Observable<unknown> | undefined
 }

@@ -5,6 +5,7 @@ import {
   last,
   merge,
   Observable,
+  of,
   repeat,
   startWith,
   Subject,
@@ -32,8 +33,8 @@ const TICKS_WITH_CONNECTING = 20
 
 /**
  * Decides when `keepTags` gives up its last change. The change needs about 14 turns of the event loop, so its 5 s leave
- * out the time in which the process is blocked. A busy process would then wait very long for a frozen agent, so each
- * reply also has 5 s on the clock.
+ * out the time in which the process is blocked. A busy process would then wait very long for a frozen agent, so it also
+ * gives up when a single call has taken 5 s on the clock and a few turns.
  */
 export class LastChangeTimeout {
   /** For each call, an Observable that emits if its reply is overdue. */
@@ -53,12 +54,12 @@ export class LastChangeTimeout {
   expired(): Observable<unknown> {
     const wasBlocked = (): boolean => this.blockedTime > 0
     return merge(
-      // 50 ticks take a little longer than 5 s, even in an idle process.
+      // An idle process gives up after exactly 5 s. The 50 ticks below take a little longer.
       after$(TIMEOUT, this.clock).pipe(filter(() => !wasBlocked())),
       this.measuringTick().pipe(repeat(TIMEOUT / TICK), last()),
       // The first call may have to wait for its turn, behind one that a frozen agent does not answer.
       this.calls.pipe(startWith(this.noReply(TICKS_PER_REPLY)), switchAll()),
-      // If a block has made the question to the other programs time out, going on would remove their tags.
+      // `keptByOthers` ignores errors. If a block has caused its timeout, going on could remove a successor's tags.
       this.callTimedOut.pipe(filter(wasBlocked)),
     )
   }
@@ -69,7 +70,7 @@ export class LastChangeTimeout {
       defer(() => {
         const ended = new Subject<void>()
         const ticks = call.ownConnection ? TICKS_WITH_CONNECTING : TICKS_PER_REPLY
-        this.calls.next(this.noReply(ticks).pipe(takeUntil(ended)))
+        this.calls.next(this.noReply(ticks, call.endsAfter).pipe(takeUntil(ended)))
         return run(call).pipe(
           tap({ error: (error: unknown) => error instanceof TimeoutError && this.callTimedOut.next() }),
           finalize(() => ended.next()),
@@ -77,9 +78,16 @@ export class LastChangeTimeout {
       })
   }
 
-  /** Emits when both 5 s and this many ticks have passed. */
-  private noReply(ticks: number): Observable<void> {
-    const ticks$ = this.tick().pipe(repeat(ticks), last())
+  /**
+   * Emits when both 5 s and this many ticks have passed.
+   * @param endsAfter How many ms a query lasts. They follow the ticks, because a block may have delayed its start.
+   */
+  private noReply(ticks: number, endsAfter = 0): Observable<void> {
+    const ticks$ = this.tick().pipe(
+      repeat(ticks),
+      last(),
+      switchMap(() => (endsAfter > 0 ? after$(endsAfter, this.clock) : of(undefined))),
+    )
     // The reply may have arrived during a block. Node reads it before the next turn.
     const nextTurn$ = new Observable<void>((subscriber) => nextTurn(() => subscriber.next()))
     return zip(after$(TIMEOUT, this.clock), ticks$).pipe(switchMap(() => nextTurn$))
