@@ -19,8 +19,8 @@ interface SecondBlock {
 
 /**
  * All requests of a connection share one timer, because nearly all of them are answered in time. If that timer is late,
- * the process was blocked. The timer is then extended, and no request expires meanwhile. A request whose deadline
- * passes in a second block has gained nothing from that, so it gets an extension with a separate timer.
+ * the process was blocked. The timer is then extended, and no request expires meanwhile. A second block can use up that
+ * extension, so a request whose deadline passes in the second block gets its own, with a separate timer.
  */
 export class Timeouts<R extends TimedRequest = TimedRequest> {
   private timer: Timer | undefined
@@ -89,7 +89,7 @@ export class Timeouts<R extends TimedRequest = TimedRequest> {
     const expired: R[] = []
     for (const request of this.pending().filter(({ deadline }) => deadline <= now)) {
       const { answered, deadline } = request
-      // Of the requests that have a reply, only a query has a deadline.
+      // An accepted query needs another read if its deadline came after the timer, because answers may be waiting.
       if (answered && deadline > firedAt) unread.push(request)
       else if (!answered && deadline >= from && extendedUntil > firedAt) toExtend.push(request)
       else expired.push(request)
