@@ -15,7 +15,7 @@ async function afterBlock(ms: number) {
   await clock.pass(0)
   await reply()
   expect(first.completed).toBe(true)
-  return { clock, connection, reply }
+  return { clock, connection, peer, reply }
 }
 
 describe('a command that begins while the timeout of an earlier one is extended', () => {
@@ -73,6 +73,24 @@ describe('a command that begins while the timeout of an earlier one is extended'
     clock.block(3_000)
     await clock.pass(0)
     expect(event.error).toMatchObject({ code: 'TIMEOUT' })
+  })
+
+  it('times out at the end of that extension if its own has ended earlier', async () => {
+    const { clock, connection } = await afterBlock(3_000)
+    const event = observe(connection.event('second'))
+    await clock.step(600)
+    await clock.step(1_900)
+    expect(event.error).toMatchObject({ code: 'TIMEOUT' })
+  })
+
+  it('goes on after its own extension if it is a stream that the agent has accepted', async () => {
+    const { clock, connection, peer } = await afterBlock(600)
+    const stream = observe(connection.stream('user'))
+    clock.block(600)
+    await clock.pass(50)
+    peer.reply(await peer.seqOf('stream'))
+    await clock.pass(60_000)
+    expect(stream.ended).toBe(false)
   })
 
   it('leaves no timer when the connection is closed', async () => {

@@ -44,12 +44,16 @@ it('a job that ends and starts again while its state is read has the state of th
   expect(state.pid).not.toBe(first.pid)
 })
 
-it('so has a job of an older version, whose state file has no id', async () => {
+it.each([
+  ['the pid of their supervisor, because an older version writes no id', { ppid: 0 }, { ppid: 1 }],
+  ['their id, because their supervisors have the same pid', { ppid: 1, id: 'a' }, { ppid: 1, id: 'b' }],
+])('two runs are told apart by %s', async (_name, first, second) => {
   await using folder = new JobFolder()
   const file = folder.at('state.json')
   const time = Math.floor(Date.now() / 1000)
-  const runOf = (pid: number) => ({ status: 'running', pid, ppid: pid, started: time, time })
-  writeFileSync(file, JSON.stringify(runOf(0))) // No process counts as having this pid.
-  holdUpReader(file, () => writeFileSync(file, JSON.stringify(runOf(process.pid))))
-  expect(folder.job({ command: 'true' }).state()).toEqual(runOf(process.pid))
+  const write = (run: object) =>
+    writeFileSync(file, JSON.stringify({ status: 'running', started: time, time, ...run }))
+  write({ ...first, pid: 0 }) // The pids 0 and 1 never count as processes of a job.
+  holdUpReader(file, () => write({ ...second, pid: process.pid }))
+  expect(folder.job({ command: 'true' }).state()).toMatchObject({ status: 'running', pid: process.pid })
 })

@@ -36,3 +36,13 @@ describe('if a block begins after the socket was read', () => {
     expect(members.error).toMatchObject({ code: 'TIMEOUT' })
   })
 })
+
+it('a query that gets no last record completes in the turn after its timer if there is no block', async () => {
+  const clock = new ManualClock()
+  const { peer, connection } = await ready({}, clock)
+  const query = observe(connection.query('load', '', { timeout: 1_000 }))
+  peer.reply(await peer.seqOf('query'))
+  await clock.pass(1_999)
+  await clock.step(1)
+  expect(query.completed).toBe(true)
+})

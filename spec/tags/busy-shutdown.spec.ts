@@ -52,59 +52,59 @@ describe('until of keepTags, on a real agent,', () => {
   })
 })
 
+/** Keeps a tag that an agent in memory already has. `scripts` are those that its `stats` lists. */
+async function keeping(options: ClientOptions = {}, scripts: Record<string, string> = {}) {
+  const setUp = virtualClient(options)
+  const body = { agent: { name: 'fake' }, tags: { role: 'web' }, event_handlers: scripts }
+  setUp.agent.answers.set('stats', () => ({ body }))
+  const stop$ = new Subject<void>()
+  const kept = observe(setUp.client.keepTags({ role: 'web' }, { until: stop$ }))
+  await kept.reaches(1)
+  await settle()
+  const removed = (): unknown[] =>
+    setUp.agent.asked('tags').flatMap(({ body }) => (body as { DeleteTags: string[] }).DeleteTags)
+  const endQuery = (): void => {
+    for (const { connection, seq } of setUp.agent.asked('query'))
+      connection.reply(seq, { Type: 'done', From: '', Payload: null })
+  }
+  return { ...setUp, kept, removed, endQuery, stop: () => stop$.next() }
+}
+
+/** Works in steps until `keepTags` has ended, and returns how many ms that took. */
+async function workUntilEnd(clock: ManualClock, kept: { ended: boolean }, step: number): Promise<number> {
+  const start = clock.now()
+  for (let done = 0; done < 100 && !kept.ended; done++) await clock.step(step)
+  return clock.now() - start
+}
+
 describe('until of keepTags, in a busy process,', () => {
-  /** Keeps a tag that an agent in memory already has. `scripts` are those that its `stats` lists. */
-  async function keeping(options: ClientOptions = {}, scripts: Record<string, string> = {}) {
-    const setUp = virtualClient(options)
-    const body = { agent: { name: 'fake' }, tags: { role: 'web' }, event_handlers: scripts }
-    setUp.agent.answers.set('stats', () => ({ body }))
-    const stop$ = new Subject<void>()
-    const kept = observe(setUp.client.keepTags({ role: 'web' }, { until: stop$ }))
-    await kept.reaches(1)
-    await settle()
-    const removed = (): unknown[] =>
-      setUp.agent.asked('tags').flatMap(({ body }) => (body as { DeleteTags: string[] }).DeleteTags)
-    const endQuestion = (): void => {
-      for (const { connection, seq } of setUp.agent.asked('query'))
-        connection.reply(seq, { Type: 'done', From: '', Payload: null })
-    }
-    return { ...setUp, kept, removed, endQuestion, stop: () => stop$.next() }
-  }
-
-  /** Works in steps until `keepTags` has ended, and returns how many ms that took. */
-  async function workUntilEnd(clock: ManualClock, kept: { ended: boolean }, step: number): Promise<number> {
-    const start = clock.now()
-    for (let done = 0; done < 100 && !kept.ended; done++) await clock.step(step)
-    return clock.now() - start
-  }
-
   it.each([
     ['without scripts', {}],
     ['beside a script for all queries', { 'query:': 'handler.sh' }],
   ])('removes the tags after a block that is longer than every timeout, %s', async (_name, scripts) => {
-    const { clock, kept, removed, endQuestion, stop } = await keeping({}, scripts)
+    const { clock, kept, removed, endQuery, stop } = await keeping({}, scripts)
     stop()
     clock.block(60_000)
     await clock.pass(1_000)
-    endQuestion()
+    endQuery()
     await clock.pass(0)
     expect(removed()).toEqual(['role'])
     expect(kept.completed).toBe(true)
   })
 
-  it('reads the end of its question, which has come during a block, before it gives up', async () => {
-    const { clock, removed, endQuestion, stop } = await keeping()
+  it('does not give up if its query has ended during a block', async () => {
+    const { clock, removed, endQuery, stop } = await keeping()
     stop()
     await clock.pass(800)
     clock.block(6_000)
     clock.fire()
-    endQuestion()
+    endQuery()
     await clock.pass(0)
     expect(removed()).toEqual(['role'])
   })
 
-  it('waits for the end of its question if a block has kept that from being written', async () => {
-    const { agent, clock, removed, endQuestion, stop } = await keeping()
+  it('waits for the whole query if a block has delayed its start', async () => {
+    const { agent, clock, removed, endQuery, stop } = await keeping()
     agent.silent.add('stats')
     stop()
     await settle()
@@ -114,13 +114,16 @@ describe('until of keepTags, in a busy process,', () => {
     clock.block(6_000)
     expect(agent.asked('query')).toEqual([])
     await clock.pass(1_000)
-    endQuestion()
+    endQuery()
     await clock.pass(0)
     expect(removed()).toEqual(['role'])
   })
 
-  describe.each([250, 1_000])('with steps of %d ms, gives up after 5 s', (step) => {
-    it.each(['frozen', 'gone'])('if the agent is %s', async (fault) => {
+  describe.each([
+    [250, 5_500],
+    [1_000, 9_000],
+  ])('with steps of %d ms, gives up', (step, afterFirstReply) => {
+    it.each(['frozen', 'gone'])('after 5 s if the agent is %s', async (fault) => {
       const { agent, clock, kept, stop } = await keeping({ timeout: 0 })
       if (fault === 'frozen') agent.silent.add('stats')
       else {
@@ -132,11 +135,11 @@ describe('until of keepTags, in a busy process,', () => {
       expect(kept.completed).toBe(true)
     })
 
-    it('and a few steps if the agent freezes after its first reply', async () => {
+    it('a few steps later if the agent freezes after its first reply', async () => {
       const { agent, clock, kept, removed, stop } = await keeping({ timeout: 0 })
       agent.silent.add('query')
       stop()
-      expect(await workUntilEnd(clock, kept, step)).toBeLessThanOrEqual(5_000 + 5 * step)
+      expect(await workUntilEnd(clock, kept, step)).toBe(afterFirstReply)
       expect(removed()).toEqual([])
     })
   })
@@ -149,20 +152,20 @@ describe('until of keepTags, in a busy process,', () => {
     expect(await workUntilEnd(clock, kept, 1_000)).toBe(20_000)
   })
 
-  it('gives up after 5 s in all, not counting a block, if every reply is slow', async () => {
-    const { agent, clock, kept, endQuestion, stop } = await keeping()
+  it('gives up after 5 s in all, not counting a block', async () => {
+    const { agent, clock, kept, endQuery, stop } = await keeping()
     agent.silent.add('tags')
     stop()
     clock.block(6_100) // Its first 100 ms count.
     await clock.pass(1_000)
-    endQuestion()
+    endQuery()
     await clock.pass(3_899)
     expect(kept.ended).toBe(false)
     await clock.pass(1)
     expect(kept.completed).toBe(true)
   })
 
-  it('removes nothing if its question to the other programs times out', async () => {
+  it('removes nothing if its query to the other programs times out', async () => {
     const { agent, clock, kept, removed, stop } = await keeping({ timeout: 1_000 })
     agent.silent.add('query')
     stop()
@@ -170,5 +173,60 @@ describe('until of keepTags, in a busy process,', () => {
     await clock.pass(10_000)
     expect(kept.completed).toBe(true)
     expect(removed()).toEqual([])
+  })
+
+  it('waits for its turn behind a slow tags() of the same client', async () => {
+    const { agent, client, clock, removed, endQuery, stop } = await keeping()
+    agent.silent.add('tags')
+    observe(client.tags({ zone: 'a' }))
+    stop()
+    await settle()
+    endQuery()
+    for (let done = 0; done < 10; done++) await clock.step(1_000)
+    for (const { connection, seq } of agent.asked('tags')) connection.reply(seq)
+    await settle()
+    expect(removed()).toEqual(['role'])
+  })
+
+  it('gives up after 5 s if a frozen agent keeps even its first call from getting a turn', async () => {
+    const { agent, client, clock } = await keeping({ timeout: 0 })
+    // The tag returns to the value of the older keepTags, so this one need not ask the other programs.
+    const stop$ = new Subject<void>()
+    const newer = observe(client.keepTags({ role: 'db' }, { until: stop$ }))
+    await newer.reaches(1)
+    agent.silent.add('tags')
+    observe(client.tags({ zone: 'a' }))
+    stop$.next()
+    expect(await workUntilEnd(clock, newer, 1_000)).toBe(5_000)
+  })
+
+  it('leaves no timer when it is unsubscribed during the removal', async () => {
+    const { client, clock, kept, stop } = await keeping()
+    stop()
+    await clock.step(1_000)
+    kept.unsubscribe()
+    client.close()
+    expect(clock.due()).toEqual([])
+  })
+})
+
+describe('until of keepTags, in an idle process,', () => {
+  it('gives up after 5 s, although every timer is a few ms late', async () => {
+    const { agent, clock, kept, endQuery, stop } = await keeping()
+    agent.silent.add('tags')
+    stop()
+    await clock.pass(1_000)
+    endQuery()
+    await settle()
+    // The first step that ends after the 4 s that remain.
+    expect(await workUntilEnd(clock, kept, 105)).toBe(4_095)
+  })
+
+  it('removes the tags although its query to the other programs times out', async () => {
+    const { agent, clock, removed, stop } = await keeping({ timeout: 1_000 })
+    agent.silent.add('query')
+    stop()
+    await clock.pass(1_000)
+    expect(removed()).toEqual(['role'])
   })
 })
