@@ -9,12 +9,12 @@ export interface TimedRequest {
   readonly answered: boolean
 }
 
-/** A block during the extension of the shared timer. */
+/** A block during the extension of the shared timer. Any further blocks in that time count as a part of it. */
 interface SecondBlock {
   /** Requests with an earlier deadline were overdue before the block, so they have had their extension. */
   readonly from: number
   /** The other overdue requests are extended until this time. */
-  readonly extendedUntil: number
+  extendedUntil: number
 }
 
 /**
@@ -72,10 +72,8 @@ export class Timeouts<R extends TimedRequest = TimedRequest> {
 
   private onBlock(extendedUntil: number): void {
     if (this.extendedUntil === undefined) this.extendedUntil = extendedUntil
-    else {
-      const first = this.secondBlock ?? { from: this.firesAt, extendedUntil }
-      this.secondBlock = { from: first.from, extendedUntil: Math.max(first.extendedUntil, extendedUntil) }
-    }
+    else if (!this.secondBlock) this.secondBlock = { from: this.firesAt, extendedUntil }
+    else this.secondBlock.extendedUntil = Math.max(this.secondBlock.extendedUntil, extendedUntil)
   }
 
   /** @param firedAt When the timer fired. The socket has been read since, but a block may have followed that read. */
@@ -89,7 +87,7 @@ export class Timeouts<R extends TimedRequest = TimedRequest> {
     const expired: R[] = []
     for (const request of this.pending().filter(({ deadline }) => deadline <= now)) {
       const { answered, deadline } = request
-      // An accepted query needs another read if its deadline came after the timer, because answers may be waiting.
+      // If the deadline of an accepted query passed after the timer fired, its answers may still be unread.
       if (answered && deadline > firedAt) unread.push(request)
       else if (!answered && deadline >= from && extendedUntil > firedAt) toExtend.push(request)
       else expired.push(request)

@@ -80,7 +80,7 @@ export class LastChangeTimeout {
 
   /**
    * Emits when both 5 s and this many ticks have passed.
-   * @param endsAfter How many ms a query lasts. They follow the ticks, because a block may have delayed its start.
+   * @param endsAfter How long a query lasts, in ms. This is added to the ticks, because a block can delay its start.
    */
   private noReply(ticks: number, endsAfter = 0): Observable<void> {
     const ticks$ = this.tick().pipe(
