@@ -272,6 +272,7 @@ it.concurrent('has no serious fault of access, wide and narrow, dark and light',
   await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ACTIONS })
   await using page = await open(dashboard.url)
+  await member(page, DB).waitFor()
   agent.fail(DB)
   agent.userEvent('deploy', 'v2', { coalesce: false })
   await member(page, DB, 'failed').waitFor()
