@@ -3,11 +3,13 @@ import { type Client, type ClientOptions, createClient } from 'serfx'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
+import type { FakeAgent } from '../support/peers/fake-agent'
 import { virtualClient } from '../support/peers/virtual-client'
 import { block } from '../support/time/blocked'
 import type { ManualClock } from '../support/time/manual-clock'
 import { settle } from '../support/time/settle'
 import { turn } from '../support/time/turn'
+import type { Packable } from '../support/wire/pack'
 
 describe('until of keepTags, on a real agent,', () => {
   /** Keeps each set of tags with a call of its own. Returns a function that ends them all beside synchronous steps. */
@@ -207,6 +209,78 @@ describe('until of keepTags, in a busy process,', () => {
     kept.unsubscribe()
     client.close()
     expect(clock.due()).toEqual([])
+  })
+})
+
+describe.each([40, 150, 600])('until of keepTags, after a pause of %d ms,', (pause) => {
+  /** Begins the removal while the agent does not reply to `command`. Returns 1 s later. */
+  async function withoutReplyTo(command: string, timeout = 1_000) {
+    const setUp = await keeping({ timeout })
+    setUp.agent.silent.add(command)
+    setUp.stop()
+    await setUp.clock.pass(90)
+    setUp.clock.block(pause)
+    await setUp.clock.pass(910 - pause)
+    return setUp
+  }
+
+  function acceptSecondQuery(agent: FakeAgent) {
+    const [, query] = agent.asked('query')
+    if (!query) throw new Error('keepTags has not asked again')
+    query.connection.reply(query.seq)
+    return (record: Packable) => query.connection.reply(query.seq, record)
+  }
+
+  it('asks the other programs again if its query times out, and removes the tags', async () => {
+    const { agent, kept, removed } = await withoutReplyTo('query')
+    acceptSecondQuery(agent)({ Type: 'done', From: '', Payload: null })
+    await settle()
+    expect(removed()).toEqual(['role'])
+    expect(kept.completed).toBe(true)
+  })
+
+  it('leaves the tags of a successor that answers the second query', async () => {
+    const { agent, kept, removed } = await withoutReplyTo('query')
+    const send = acceptSecondQuery(agent)
+    send({ Type: 'response', From: 'fake', Payload: Buffer.from('["role"]') })
+    send({ Type: 'done', From: '', Payload: null })
+    await settle()
+    expect(removed()).toEqual([])
+    expect(kept.completed).toBe(true)
+  })
+
+  it('gives up when the second query times out, so that a drain succeeds', async () => {
+    const { agent, client, clock, removed } = await withoutReplyTo('query')
+    const drain = observe(client.drain({ timeout: 1_500 }))
+    await clock.pass(1_000)
+    expect(drain.completed).toBe(true)
+    expect(agent.asked('query')).toHaveLength(2)
+    expect(removed()).toEqual([])
+  })
+
+  it('gives both queries 5 s together', async () => {
+    const { agent, clock, kept } = await withoutReplyTo('query', 4_000)
+    await clock.pass(3_999)
+    expect(agent.asked('query')).toHaveLength(2)
+    expect(kept.ended).toBe(false)
+    await clock.pass(1)
+    expect(kept.completed).toBe(true)
+  })
+
+  it('gives up when the call before the query times out', async () => {
+    const { kept, removed } = await withoutReplyTo('stats')
+    expect(kept.completed).toBe(true)
+    expect(removed()).toEqual([])
+  })
+
+  it('does not repeat a query that the agent refuses', async () => {
+    const { agent, clock, removed, stop } = await keeping()
+    agent.answers.set('query', () => ({ error: 'query exceeds limit of 1024 bytes' }))
+    stop()
+    clock.block(90 + pause)
+    await clock.pass(0)
+    expect(agent.asked('query')).toHaveLength(1)
+    expect(removed()).toEqual(['role'])
   })
 })
 

@@ -1,4 +1,5 @@
 import {
+  catchError,
   defer,
   filter,
   finalize,
@@ -64,7 +65,7 @@ export class LastChangeTimeout {
     )
   }
 
-  /** Returns a `run` that watches the replies to its calls. */
+  /** Returns a `run` that watches the replies to its calls, and repeats the query once if a block may have failed it. */
   watch(run: Run): Run {
     return (call) =>
       defer(() => {
@@ -72,6 +73,11 @@ export class LastChangeTimeout {
         const ticks = call.ownConnection ? TICKS_WITH_CONNECTING : TICKS_PER_REPLY
         this.calls.next(this.noReply(ticks, call.endsAfter).pipe(takeUntil(ended)))
         return run(call).pipe(
+          catchError((error: unknown) => {
+            if (call.command === 'query' && error instanceof TimeoutError && this.blockedTime > 0)
+              return run(call)
+            throw error
+          }),
           tap({ error: (error: unknown) => error instanceof TimeoutError && this.callTimedOut.next() }),
           finalize(() => ended.next()),
         )
