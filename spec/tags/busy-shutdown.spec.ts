@@ -284,6 +284,41 @@ describe.each([40, 150, 600])('until of keepTags, after a pause of %d ms,', (pau
   })
 })
 
+describe('until of keepTags, with short pauses,', () => {
+  /** Each pause begins as a tick is due, so all of it is measured. Returns 1 ms before the 5 s end. */
+  async function pauseFor(clock: ManualClock, pauses: number[]): Promise<void> {
+    const end = clock.now() + 4_999
+    for (const pause of pauses) await clock.step(100 + pause)
+    await clock.pass(end - clock.now())
+  }
+
+  it.each([[[40]], [[250]], [[100, 100, 50]]])(
+    'gives up before a drain of 5 s fails, if the agent is gone and they take %j ms',
+    async (pauses) => {
+      const { agent, client, clock, kept, stop } = await keeping()
+      agent.refusing = true
+      agent.drop()
+      stop()
+      const drain = observe(client.drain({ timeout: 5_000 }))
+      await pauseFor(clock, pauses)
+      expect(kept.ended).toBe(false)
+      await clock.step(1)
+      expect(await drain.ends()).toMatchObject({ completed: true, error: undefined })
+    },
+  )
+
+  it('waits longer once they take more than 250 ms in all', async () => {
+    const { agent, clock, kept, stop } = await keeping()
+    agent.silent.add('tags')
+    stop()
+    await pauseFor(clock, [200, 51])
+    await clock.pass(251)
+    expect(kept.ended).toBe(false)
+    await clock.pass(1)
+    expect(kept.completed).toBe(true)
+  })
+})
+
 describe('until of keepTags, in an idle process,', () => {
   it('gives up after 5 s, although every timer is a few ms late', async () => {
     const { agent, clock, kept, endQuery, stop } = await keeping()

@@ -25,6 +25,8 @@ import { blockedFor } from '../../support/timeout'
 
 /** How long the last change may take, and how long each reply, in ms. */
 const TIMEOUT = 5_000
+/** Up to this many ms of blocks in all, as for garbage collection, do not extend the `TIMEOUT`. */
+const SHORT_PAUSES = 250
 /** In ms. Each tick is a timer that starts when the previous one fires, so a block of any length costs one tick. */
 const TICK = 100
 /** A tick takes at least one turn of the event loop, and a busy process needs up to four to get a reply. */
@@ -56,7 +58,7 @@ export class LastChangeTimeout {
     const wasBlocked = (): boolean => this.blockedTime > 0
     return merge(
       // An idle process gives up after exactly 5 s. The 50 ticks below take a little longer.
-      after$(TIMEOUT, this.clock).pipe(filter(() => !wasBlocked())),
+      after$(TIMEOUT, this.clock).pipe(filter(() => this.blockedTime <= SHORT_PAUSES)),
       this.measuringTick().pipe(repeat(TIMEOUT / TICK), last()),
       // The first call may have to wait for its turn, behind one that a frozen agent does not answer.
       this.calls.pipe(startWith(this.noReply(TICKS_PER_REPLY)), switchAll()),
