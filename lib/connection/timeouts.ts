@@ -6,26 +6,30 @@ import { startTimer } from '../support/timeout'
 export interface TimedRequest {
   /** `Infinity` if the shared timer does not watch the request. */
   deadline: number
+  /** Whether the first frame of its reply has arrived. Queries and streams go on after that. */
   readonly answered: boolean
 }
 
 /** A block during the extension of the shared timer. Any further blocks in that time count as a part of it. */
 interface SecondBlock {
   /** Requests with an earlier deadline were overdue before the block, so they have had their extension. */
-  readonly from: number
+  readonly firstMissedDeadline: number
   /** The other overdue requests are extended until this time. */
-  extendedUntil: number
+  separateExtensionEnd: number
 }
 
 /**
  * All requests of a connection share one timer, because nearly all of them are answered in time. If that timer is late,
- * the process was blocked. The timer is then extended, and no request expires meanwhile. A second block can use up that
+ * the process was blocked. The timer is then extended, and ends no request meanwhile. A second block can use up that
  * extension, so a request whose deadline passes in the second block gets its own, with a separate timer.
+ * See docs/internals/architecture.md, "Timeouts and blocks".
  */
 export class Timeouts<R extends TimedRequest = TimedRequest> {
-  private timer: Timer | undefined
-  private firesAt = Infinity
-  private extendedUntil: number | undefined
+  private sharedTimer: Timer | undefined
+  /** When the shared timer is due. It stays set until `endOverdue` runs, so that no new request restarts the timer. */
+  private dueAt = Infinity
+  /** Set while the shared timer is extended. */
+  private sharedExtensionEnd: number | undefined
   private secondBlock: SecondBlock | undefined
   private readonly separateTimers = new Set<Timer>()
 
@@ -45,59 +49,62 @@ export class Timeouts<R extends TimedRequest = TimedRequest> {
   }
 
   stop(): void {
-    this.timer?.cancel()
+    this.sharedTimer?.cancel()
     for (const timer of this.separateTimers) timer.cancel()
   }
 
+  /** Makes the shared timer fire at this deadline, unless it is due earlier. */
   private fireBy(deadline: number, delay = Math.max(0, deadline - this.clock.now())): void {
-    if (deadline >= this.firesAt) return
-    this.timer?.cancel()
-    this.firesAt = deadline
-    this.timer = startTimer(delay, this.clock, (extension) => this.onTimer(extension))
+    if (deadline >= this.dueAt) return
+    this.sharedTimer?.cancel()
+    this.dueAt = deadline
+    this.sharedTimer = startTimer(delay, this.clock, (extension) => this.onTimer(extension))
   }
 
+  /** @param extension In ms. It is 0 if the timer is on time. */
   private onTimer(extension: number): void {
-    const now = this.clock.now()
-    if (extension > 0) this.onBlock(now + extension)
-    const reached = Math.max(now, this.firesAt) // Node can fire a timer a little early.
-    if (this.extendedUntil !== undefined && reached < this.extendedUntil) {
+    const firedAt = this.clock.now()
+    if (extension > 0) this.recordBlock(firedAt + extension)
+    const reached = Math.max(firedAt, this.dueAt) // Node can fire a timer a little early.
+    if (this.sharedExtensionEnd !== undefined && reached < this.sharedExtensionEnd) {
       // The timer goes on firing at each deadline, because only a late timer shows a second block.
-      this.firesAt = Infinity
-      this.fireBy(Math.min(this.earliestAfter(reached), this.extendedUntil))
+      this.dueAt = Infinity
+      this.fireBy(Math.min(this.firstDeadlineAfter(reached), this.sharedExtensionEnd))
     } else {
       // A reply that has come in time may still be unread. Node reads it before the next turn.
-      nextTurn(() => this.endOverdue(now))
+      nextTurn(() => this.endOverdue(firedAt))
     }
   }
 
-  private onBlock(extendedUntil: number): void {
-    if (this.extendedUntil === undefined) this.extendedUntil = extendedUntil
-    else if (!this.secondBlock) this.secondBlock = { from: this.firesAt, extendedUntil }
-    else this.secondBlock.extendedUntil = Math.max(this.secondBlock.extendedUntil, extendedUntil)
+  /** @param end When an extension for this block would end. */
+  private recordBlock(end: number): void {
+    const { secondBlock } = this
+    if (this.sharedExtensionEnd === undefined) this.sharedExtensionEnd = end
+    else if (!secondBlock) this.secondBlock = { firstMissedDeadline: this.dueAt, separateExtensionEnd: end }
+    else secondBlock.separateExtensionEnd = Math.max(secondBlock.separateExtensionEnd, end)
   }
 
   /** @param firedAt When the timer fired. The socket has been read since, but a block may have followed that read. */
   private endOverdue(firedAt: number): void {
-    const { from = Infinity, extendedUntil = firedAt } = this.secondBlock ?? {}
-    this.extendedUntil = this.secondBlock = undefined
-    this.firesAt = Infinity
+    const { secondBlock } = this
+    this.resetSharedTimer()
     const now = this.clock.now()
-    const toExtend: R[] = []
-    const unread: R[] = []
-    const expired: R[] = []
-    for (const request of this.pending().filter(({ deadline }) => deadline <= now)) {
-      const { answered, deadline } = request
-      // If the deadline of an accepted query passed after the timer fired, its answers may still be unread.
-      if (answered && deadline > firedAt) unread.push(request)
-      else if (!answered && deadline >= from && extendedUntil > firedAt) toExtend.push(request)
-      else expired.push(request)
-      request.deadline = Infinity
-    }
-    if (toExtend.length > 0) this.extendSeparately(toExtend, extendedUntil - firedAt)
-    if (unread.length > 0) nextTurn(() => this.expire(unread))
-    this.expire(expired)
+    const overdue = this.pending().filter(({ deadline }) => deadline <= now)
+    const { toExtend, toReadFirst, toExpire } = groupOverdue(overdue, firedAt, secondBlock)
+    for (const request of overdue) request.deadline = Infinity
+
+    if (secondBlock && toExtend.length > 0)
+      this.extendSeparately(toExtend, secondBlock.separateExtensionEnd - firedAt)
+    if (toReadFirst.length > 0) nextTurn(() => this.expire(toReadFirst))
+    this.expire(toExpire)
     // A subscriber may have ended or started requests meanwhile, so the list is read again.
-    this.fireBy(this.earliestAfter(-Infinity))
+    this.fireBy(this.firstDeadlineAfter(-Infinity))
+  }
+
+  private resetSharedTimer(): void {
+    this.dueAt = Infinity
+    this.sharedExtensionEnd = undefined
+    this.secondBlock = undefined
   }
 
   /** The shared timer must stay free, so that it can be extended for the next requests. */
@@ -109,10 +116,39 @@ export class Timeouts<R extends TimedRequest = TimedRequest> {
     this.separateTimers.add(timer)
   }
 
-  private earliestAfter(time: number): number {
+  private firstDeadlineAfter(time: number): number {
     return this.pending().reduce(
       (earliest, { deadline }) => (deadline > time ? Math.min(earliest, deadline) : earliest),
       Infinity,
     )
   }
 }
+
+function groupOverdue<R extends TimedRequest>(
+  overdue: readonly R[],
+  firedAt: number,
+  secondBlock: SecondBlock | undefined,
+): { toExtend: R[]; toReadFirst: R[]; toExpire: R[] } {
+  const toExtend: R[] = []
+  const toReadFirst: R[] = []
+  const toExpire: R[] = []
+  for (const request of overdue) {
+    if (mayHaveUnreadResponses(request, firedAt)) toReadFirst.push(request)
+    else if (secondBlock && needsSeparateExtension(request, firedAt, secondBlock)) toExtend.push(request)
+    else toExpire.push(request)
+  }
+  return { toExtend, toReadFirst, toExpire }
+}
+
+/** For an overdue request. Only a query has a deadline after its first frame. It then completes without an error. */
+const isAcceptedQuery = (request: TimedRequest): boolean => request.answered
+
+/** If the deadline passed after the timer fired, the socket may not have been read since. */
+const mayHaveUnreadResponses = (request: TimedRequest, firedAt: number): boolean =>
+  isAcceptedQuery(request) && request.deadline > firedAt
+
+/** An accepted query needs none, because the agent runs it also while this process is blocked. */
+const needsSeparateExtension = (request: TimedRequest, firedAt: number, block: SecondBlock): boolean =>
+  !isAcceptedQuery(request) &&
+  request.deadline >= block.firstMissedDeadline &&
+  block.separateExtensionEnd > firedAt
