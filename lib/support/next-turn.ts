@@ -3,11 +3,16 @@ import * as timers from 'node:timers'
 // The fake timers of a test replace `timers.setImmediate`, so this keeps the original function.
 const { setImmediate } = timers
 
-/** Calls back in the next turn of the event loop, after the sockets have been read. */
+/**
+ * Calls back in the next turn of the event loop. Node fires the timers, reads the sockets, runs these callbacks, and
+ * begins again. Source: libuv, `uv_run`. So it depends on the caller whether the sockets are read in between:
+ * - From a timer or from another `nextTurn`, they are.
+ * - From a callback for I/O, such as a reply, or from a promise that it has resolved, they may not be.
+ */
 export const nextTurn = (callback: () => void): void => void setImmediate(callback)
 
 /**
- * Resolves when the clients of this process have read everything that was sent to them. This takes two turns, because
- * Node may start the next turn without reading the sockets first.
+ * Resolves when the clients of this process have read everything that was sent to them. This holds for any caller,
+ * because the second `nextTurn` is called from the first.
  */
 export const afterReading = (): Promise<void> => new Promise((resolve) => nextTurn(() => nextTurn(resolve)))
