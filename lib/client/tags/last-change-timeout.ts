@@ -3,16 +3,13 @@ import {
   defer,
   filter,
   finalize,
-  last,
   merge,
   Observable,
   of,
-  repeat,
   startWith,
   Subject,
   switchAll,
   switchMap,
-  take,
   takeUntil,
   tap,
   zip,
@@ -21,14 +18,12 @@ import { TimeoutError } from '../../errors'
 import type { Call, Run } from '../../protocol/call'
 import { after$, type Clock } from '../../support/clock'
 import { nextTurn } from '../../support/next-turn'
-import { blockedFor } from '../../support/timeout'
+import { afterTicks$, BlockMeter, TICK } from './ticks'
 
-/** How long the last change may take, and how long each call, in ms. */
+/** How long the last change may take without blocks, in ms. No reply counts as overdue sooner. */
 const TIMEOUT = 5_000
 /** Blocks of up to this many ms in all, as for garbage collection, count towards the `TIMEOUT` like idle time. */
 const SHORT_PAUSES = 250
-/** In ms. Each tick is a timer that starts when the previous one fires, so a block of any length costs one tick. */
-const TICK = 100
 /** A tick takes at least one turn of the event loop, and a busy process needs up to four to get a reply. */
 const TICKS_PER_REPLY = 5
 /** `tags` opens a connection first, which takes more turns, especially with TLS and an RPC auth key. */
@@ -43,17 +38,15 @@ export class LastChangeTimeout {
   /** For each call, an Observable that emits if its reply is overdue. */
   private readonly calls = new Subject<Observable<unknown>>()
   private readonly callTimedOutAfterBlock = new Subject<void>()
-  private blockedInEarlierTicks = 0
-  private nextTickAt = Infinity
+  private readonly meter: BlockMeter
 
-  constructor(private readonly clock: Clock) {}
+  constructor(private readonly clock: Clock) {
+    this.meter = new BlockMeter(clock)
+  }
 
-  /**
-   * For how many ms the process has been blocked, measured by how late the ticks are. Only valid while `expired()` is
-   * subscribed, because that runs the ticks: before, it is 0, and afterwards all time counts as blocked.
-   */
+  /** For how many ms the process has been blocked. Only valid while `expired()` is subscribed, which runs the meter. */
   get blockedTime(): number {
-    return this.blockedInEarlierTicks + blockedFor(this.clock.now() - this.nextTickAt)
+    return this.meter.blockedTime
   }
 
   /** Emits when it is time to give up. Subscribe once, before the first call. */
@@ -72,19 +65,19 @@ export class LastChangeTimeout {
       })
   }
 
-  /** The limit for a process with short pauses at most. It is exact, so a `drain` of 5 s that follows succeeds. */
+  /** The limit for a process with short pauses at most. The others fire too late for `drain({ timeout: 5_000 })`. */
   private timeIsUp(): Observable<unknown> {
     return after$(TIMEOUT, this.clock).pipe(filter(() => this.blockedTime <= SHORT_PAUSES))
   }
 
   /** The limit for a process with longer blocks: the ticks take 5 s plus the `blockedTime`. */
   private ticksAreUsedUp(): Observable<unknown> {
-    return this.measuringTick().pipe(repeat(TIMEOUT / TICK), last())
+    return this.meter.measure(TIMEOUT / TICK)
   }
 
   /** The limit for a single call. Without it, a busy process would wait 50 long ticks for a frozen agent. */
   private replyIsOverdue(): Observable<unknown> {
-    // The first call may have to wait for its turn, behind one that a frozen agent does not answer.
+    // If there is nothing to ask the others, even the first call can queue behind a `tags` that gets no reply.
     const beforeFirstCall$ = this.replyLimit(TICKS_PER_REPLY)
     return this.calls.pipe(startWith(beforeFirstCall$), switchAll())
   }
@@ -106,35 +99,21 @@ export class LastChangeTimeout {
     )
   }
 
-  /** Even a short pause counts here, because it can use up a short `timeout` of the client. */
+  /** Any late tick counts here, because even a short pause can use up a short `timeout` of the client. */
   private isTimeoutAfterBlock(error: unknown): boolean {
     return error instanceof TimeoutError && this.blockedTime > 0
   }
 
   /**
    * Emits when both 5 s and this many ticks have passed.
-   * @param endsAfter How long a query lasts, in ms. This is added to the ticks, because a block can delay its start.
+   * @param endsAfter How long a query lasts, in ms. This wait follows the ticks, because a block can delay its start.
    */
   private replyLimit(ticks: number, endsAfter = 0): Observable<void> {
-    const ticks$ = this.tick().pipe(
-      repeat(ticks),
-      last(),
+    const ticks$ = afterTicks$(ticks, this.clock).pipe(
       switchMap(() => (endsAfter > 0 ? after$(endsAfter, this.clock) : of(undefined))),
     )
     // The reply may have arrived during a block. Node reads it before the next turn.
     const nextTurn$ = new Observable<void>((subscriber) => nextTurn(() => subscriber.next()))
     return zip(after$(TIMEOUT, this.clock), ticks$).pipe(switchMap(() => nextTurn$))
-  }
-
-  private measuringTick(): Observable<void> {
-    return defer(() => {
-      this.blockedInEarlierTicks = this.blockedTime
-      this.nextTickAt = this.clock.now() + TICK
-      return this.tick()
-    })
-  }
-
-  private tick(): Observable<void> {
-    return after$(TICK, this.clock).pipe(take(1))
   }
 }
