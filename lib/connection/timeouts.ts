@@ -14,19 +14,19 @@ export interface TimedRequest {
 interface SecondBlock {
   /** Requests with an earlier deadline were overdue before the block, so they have had their extension. */
   readonly firstMissedDeadline: number
-  /** The other overdue requests are extended until this time. */
+  /** Requests whose deadline has passed in the block are extended until this time. */
   separateExtensionEnd: number
 }
 
 /**
  * All requests of a connection share one timer, because nearly all of them are answered in time. If that timer is late,
  * the process was blocked. The timer is then extended, and ends no request meanwhile. A second block can use up that
- * extension, so a request whose deadline passes in the second block gets its own, with a separate timer.
+ * extension, so a request whose deadline passes in the second block can get its own, with a separate timer.
  * See docs/internals/architecture.md, "Timeouts and blocks".
  */
 export class Timeouts<R extends TimedRequest = TimedRequest> {
   private sharedTimer: Timer | undefined
-  /** When the shared timer is due. It stays set until `endOverdue` runs, so that no new request restarts the timer. */
+  /** When the shared timer is due. It stays set while `endOverdue` is queued, so that no request restarts it. */
   private dueAt = Infinity
   /** Set while the shared timer is extended. */
   private sharedExtensionEnd: number | undefined
@@ -147,7 +147,7 @@ const isAcceptedQuery = (request: TimedRequest): boolean => request.answered
 const mayHaveUnreadResponses = (request: TimedRequest, firedAt: number): boolean =>
   isAcceptedQuery(request) && request.deadline > firedAt
 
-/** An accepted query needs none, because the agent runs it also while this process is blocked. */
+/** An accepted query needs no more time, because the agent keeps running it while this process is blocked. */
 const needsSeparateExtension = (request: TimedRequest, firedAt: number, block: SecondBlock): boolean =>
   !isAcceptedQuery(request) &&
   request.deadline >= block.firstMissedDeadline &&

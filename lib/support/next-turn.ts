@@ -4,15 +4,15 @@ import * as timers from 'node:timers'
 const { setImmediate } = timers
 
 /**
- * Calls back in the next turn of the event loop. Node fires the timers, reads the sockets, runs these callbacks, and
- * begins again. Source: libuv, `uv_run`. So it depends on the caller whether the sockets are read in between:
+ * Calls back when Node next runs its immediates. Its event loop fires the timers, reads the sockets, runs the
+ * immediates, and begins again (libuv, `uv_run`). So it depends on the caller whether the sockets are read first:
  * - From a timer or from another `nextTurn`, they are.
  * - From a callback for I/O, such as a reply, or from a promise that it has resolved, they may not be.
  */
 export const nextTurn = (callback: () => void): void => void setImmediate(callback)
 
 /**
- * Resolves when the clients of this process have read everything that was sent to them. This holds for any caller,
- * because the second `nextTurn` is called from the first.
+ * Resolves when Node has read the sockets of this process. This holds for any caller, because
+ * the second `nextTurn` is called from the first.
  */
 export const afterReading = (): Promise<void> => new Promise((resolve) => nextTurn(() => nextTurn(resolve)))
