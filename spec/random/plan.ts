@@ -56,6 +56,10 @@ const THEMES: Weights[] = [
   { ...ALL, ...NO_END, event: 60, members: 40, tags: 20, cut: 40, drop: 40, freeze: 20 },
   // Without other work, nothing hides a drain that waits too long.
   { serve: 2, userQuery: 3, drain: 1 },
+  { ...ALL, block: 40 },
+  { ...NO_FAULTS, keepTags: 40, until: 30, drain: 10, block: 50 },
+  // An extension only runs out if the agent does not reply.
+  { members: 8, event: 8, query: 2, tags: 1, silenceAll: 4, freeze: 1, block: 12 },
 ]
 
 /** The first value is the simplest, to which a failure is shrunk. */
@@ -66,7 +70,10 @@ const nameOf = (weights: Weights): fc.Arbitrary<string> =>
   oneOf(...Object.entries(weights).flatMap(([name, weight]) => Array<string>(weight).fill(name)))
 
 const variant = fc.noBias(fc.nat(59))
-const innerCall = { name: nameOf({ ...weightsOf(CALLS), close: 4, drain: 6 }), variant }
+const innerCall = (block = 0) => ({
+  name: nameOf({ ...weightsOf(CALLS), close: 4, drain: 6, block }),
+  variant,
+})
 
 const stepsOf = (weights: Weights): fc.Arbitrary<Step[]> =>
   fc.array(
@@ -75,14 +82,17 @@ const stepsOf = (weights: Weights): fc.Arbitrary<Step[]> =>
       variant,
       pause: oneOf(0, 0, 0, -1, -2, -3, -5, 1, 1, 1, 20, 20, 150, 150, 1_200, 4_000, 12_000, 65_000),
       around: oneOf(...Array<undefined>(6), 'take(1)', 'take(1)', 'retry', 'retry later', 'repeat'),
-      inner: fc.option(fc.record({ ...innerCall, at: oneOf('value', 'end') }), { freq: 2, nil: undefined }),
+      inner: fc.option(fc.record({ ...innerCall(weights['block']), at: oneOf('value', 'end') }), {
+        freq: 2,
+        nil: undefined,
+      }),
     }),
     { maxLength: 40, size: 'max' },
   )
 
 /** Calls that wait for a change of the status, from before the first connection. */
 const signals = fc.array(
-  fc.record({ name: oneOf('signal'), variant, inner: fc.record({ ...innerCall, at: oneOf('value') }) }),
+  fc.record({ name: oneOf('signal'), variant, inner: fc.record({ ...innerCall(), at: oneOf('value') }) }),
   { maxLength: 3 },
 )
 

@@ -28,9 +28,9 @@ async function random(
 }
 
 it('the promises of the manual hold for random calls and faults', async () => {
-  const { status, output } = await random(['--runs', '350', '--seed', '1'])
+  const { status, output } = await random(['--runs', '450', '--seed', '1'])
   if (output.includes('has not happened again')) console.warn(output)
-  expect(output).toContain('All promises hold in 350 sequences')
+  expect(output).toContain('All promises hold in 450 sequences')
   expect(status).toBe(0)
 }, 440_000)
 
@@ -59,6 +59,38 @@ it.concurrent.each([
   )
   expect(result).toEqual({ status, output: expect.stringMatching(new RegExp(`${verdict}.*\\n.*planted`)) })
   expect(result.output).toContain(`--plan '${plan}'`)
+})
+
+describe('a command to a silent agent, whose deadline passes in a second block,', () => {
+  const plan = JSON.stringify({
+    options: { timeout: 300 },
+    agents: 1,
+    authKey: '',
+    scripts: 0,
+    jitter: 0,
+    steps: [
+      { name: 'members', variant: 0, pause: 1 },
+      { name: 'silenceAll', variant: 0 },
+      { name: 'block', variant: 33, pause: 1 }, // 400 ms twice, with 50 ms in between
+      { name: 'members', variant: 0, pause: 65_000 },
+    ],
+    end: 'close',
+  })
+
+  it('ends in time', async () => {
+    expect(await random(['--plan', plan])).toEqual({
+      status: 0,
+      output: expect.stringContaining('All promises hold'),
+    })
+  })
+
+  it('fails the run if its extension never ends', async () => {
+    const withFault = ['--require', 'tsx/cjs', '--require', './spec/random/endless-extension.ts']
+    expect(await random(['--plan', plan], withFault)).toEqual({
+      status: 1,
+      output: expect.stringContaining('it has taken more than 1102 ms outside of blocks'),
+    })
+  })
 })
 
 it('each promise is a sentence of the manual or of a doc comment', () => {

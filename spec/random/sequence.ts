@@ -154,7 +154,7 @@ export class Sequence {
       ids = world.ids
       for (const agent of world.agents) if (agent !== down) await agent.recover()
       if (!noticesSilence) for (const agent of world.agents) agent.endSilence()
-      await sleep(TIME_TO_RECOVER)
+      await world.blocks.noneFor(TIME_TO_RECOVER)
       if (world.running().every(({ call }) => call === 'signal') && variant % 2) await this.idle()
     }
     if (world.endingAt) return
@@ -173,6 +173,7 @@ export class Sequence {
   private async probe(): Promise<void> {
     const { world } = this
     const { calm } = world
+    const began = now()
     const running = world.running()
     const wasConnected = world.client.toJSON().status === 'ready'
     const found = await promisify(world.client.lookup)('m1.node.serf').then(
@@ -185,7 +186,7 @@ export class Sequence {
     for (const { test } of world.agents) test.join({ name: 'm2', tags: { id } })
     await sleep(1_100)
     const uses = running.filter(({ ended }) => !ended)
-    if (!world.stayedCalm({ calm }) || world.endingAt) return
+    if (!world.stayedCalm({ calm }) || world.endingAt || world.blocks.anySince(began)) return
     this.check(({ afterProbe }) => afterProbe?.(world, { id, uses, ...lookup }))
   }
 
@@ -193,8 +194,8 @@ export class Sequence {
     const { world } = this
     if (!world.endingAt) this.call({ name: world.plan.end, variant: 0 })
     const isDone = (): boolean => world.running().length === 0 && world.statuses.includes('closed')
-    for (let seconds = 0; seconds < 300 && !isDone(); seconds += 5) await sleep(5_000)
-    await sleep(21_000) // A frozen agent first reads what has been sent to it.
+    for (let seconds = 0; seconds < 300 && !isDone(); seconds += 5) await world.blocks.noneFor(5_000)
+    await world.blocks.noneFor(21_000) // A frozen agent first reads what has been sent to it.
     this.check(({ atEnd }) => atEnd?.(world))
     world.client.close()
     for (const { test } of world.agents) await test.stop()

@@ -3,7 +3,9 @@
  * to the next timer. So a sequence passes through minutes of timeouts in a few ms, also on a busy machine.
  */
 import { createHook } from 'node:async_hooks'
+import { setTimeout as realTimeout } from 'node:timers'
 import type { Clock } from '../../lib/support/clock'
+import { block as blockRealTime } from '../support/time/blocked'
 
 /** A write to a loopback socket is read within two turns of the event loop. */
 const IDLE_TURNS = 3
@@ -34,7 +36,7 @@ class VirtualTimer {
   }
 
   fire(): void {
-    if (!timers.has(this)) return
+    if (!timers.has(this) || this.at > time) return
     if (this.repeats) this.at = this.nextTime()
     else this.cancel()
     this.callback()
@@ -48,6 +50,14 @@ class VirtualTimer {
 export const now = (): number => time
 
 export const sleep = (ms: number): Promise<void> => new Promise((resolve) => new VirtualTimer(resolve, ms))
+
+/** Lets time pass in which nothing runs. Node's own timers then fire the overdue ones, before the sockets are read. */
+export function block(ms: number): void {
+  time += ms
+  const overdue = [...timers].filter(({ at }) => at <= time).sort((a, b) => a.at - b.at)
+  for (const timer of overdue) realTimeout(() => timer.fire(), 1)
+  if (overdue.length > 0) blockRealTime(2) // This makes the real timers overdue too.
+}
 
 /** The clock of one client, which knows that client's timers. */
 export class VirtualClock implements Clock {
@@ -87,7 +97,7 @@ export function startVirtualTime(): void {
     idleTurns = callbacks > 1 ? 0 : idleTurns + 1 // This function is a callback too.
     callbacks = 0
     if (idleTurns >= IDLE_TURNS && timers.size > 0) {
-      time = Math.min(...Array.from(timers, ({ at }) => at))
+      time = Math.max(time, Math.min(...Array.from(timers, ({ at }) => at)))
       for (const timer of timers) if (timer.at === time) setImmediate(() => timer.fire())
     }
     setImmediate(turn)

@@ -1,6 +1,7 @@
 import { connect } from 'node:net'
 import type { Address, ClientStatus, SerfEvent } from 'serfx'
 import { Client } from '../../lib/client/client'
+import { Blocks } from './blocks'
 import type { Plan } from './plan'
 import { SimulatedAgent } from './simulated-agent'
 import type { Keeper, Use } from './use'
@@ -18,9 +19,13 @@ interface Request {
   scripts: readonly string[]
 }
 
+/** Without a heartbeat, a client drops a connection on which a command has waited for this many ms. */
+const SILENCE_LIMIT = 7_000
+
 /** The client and the agents of one sequence, and everything that has happened to them. */
 export class World {
   readonly clock = new VirtualClock()
+  readonly blocks = new Blocks(() => this.afterBlock())
   readonly client: Client
 
   readonly uses: Use[] = []
@@ -151,6 +156,12 @@ export class World {
     this.firedAt.set(text, now())
     for (const { test } of this.agents)
       if (test.running && test !== except?.test) test.userEvent('e', text, { coalesce: false })
+  }
+
+  /** The agents share the process, so a block freezes them too. That is a fault once it can cost the connection. */
+  private afterBlock(): void {
+    const limit = this.plan.options.heartbeat ?? SILENCE_LIMIT
+    if (this.blocks.unblockedSince(now() - limit) === 0) this.markFault()
   }
 
   private record(agent: SimulatedAgent): void {

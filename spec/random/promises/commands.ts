@@ -1,5 +1,6 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { type QueryResponse, SerfError } from 'serfx'
+import { LONGEST_EXTENSION } from '../blocks'
 import { QUERY_TIME } from '../simulated-agent'
 import type { Use } from '../use'
 import { now } from '../virtual-time'
@@ -16,6 +17,19 @@ const AFTER_DEADLINE = 5_000
 const timeoutOf = ({ call }: Use, { plan }: World): number =>
   plan.options.timeout ?? { tags: 30_000, untilAndTags: 30_000, leave: 120_000 }[call] ?? 10_000
 
+/** By how many ms blocks can extend a call. */
+function extensionOf(
+  { began, call, commands, connections, status, tag }: Use,
+  { blocks, connectedAt }: World,
+): number {
+  if (!blocks.anySince(began)) return 0
+  const hasOwnConnection = tag !== undefined || call === 'leave'
+  const hadToConnect = hasOwnConnection || status !== 'ready' || connections !== connectedAt.length
+  // Once a call is overdue, each further request gets an extension too: a handshake, the key, the command itself.
+  const furtherRequests = hadToConnect || commands !== 1 ? 3 : 0
+  return blocks.extensionSince(began) + furtherRequests * LONGEST_EXTENSION
+}
+
 const timesSent = ({ id }: Use, { requests }: World): number =>
   requests.filter((request) => request.id === id && request.command !== 'respond').length
 
@@ -25,6 +39,7 @@ export const COMMAND_PROMISES: ManualPromise[] = [
     onError(use, world) {
       const { error } = use
       ok(error instanceof SerfError && CODES.includes(error.code), `it fails with ${error.stack}`)
+      if (error.code === 'TIMEOUT' && world.blocks.anySince(use.began)) return
       if (world.stayedCalm(use) && use.call !== 'drain')
         ok([...VERDICTS, 'CLOSED'].includes(error.code), 'it fails without a fault')
     },
@@ -43,6 +58,7 @@ export const COMMAND_PROMISES: ManualPromise[] = [
   {
     says: 'Asks the cluster a question, and emits each response as it arrives.',
     onComplete(use, world) {
+      if (world.blocks.anySince(use.began)) return // The agent may have been blocked until the deadline.
       const answers = use.values as QueryResponse[]
       if (use.call === 'query' && world.stayedCalm(use)) ok(answers.some(({ from }) => from === 'self'))
     },
@@ -52,7 +68,8 @@ export const COMMAND_PROMISES: ManualPromise[] = [
     onError(use, world) {
       const canAnswer =
         ['m1', 'm2'].includes(use.member ?? '') && world.changed.size === 0 && !world.hasHadFault
-      if (use.call === 'ask' && canAnswer) equal(use.error.code, 'CLOSED')
+      if (use.call === 'ask' && canAnswer && !world.blocks.anySince(use.began))
+        equal(use.error.code, 'CLOSED')
     },
   },
   {
@@ -60,7 +77,11 @@ export const COMMAND_PROMISES: ManualPromise[] = [
     ...onEitherEnd((use, world) => {
       const { began, commands = Infinity, queries = 0 } = use
       const limit = commands * (timeoutOf(use, world) + 2) + queries * (QUERY_TIME + AFTER_DEADLINE)
-      ok(now() - began <= limit, `it has taken more than ${limit} ms`)
+      const extended = limit + extensionOf(use, world)
+      ok(
+        world.blocks.unblockedSince(began) <= extended,
+        `it has taken more than ${extended} ms outside of blocks`,
+      )
     }),
     atRest(world) {
       const waiting = world.running().filter(({ call, isEndless }) => !isEndless && call !== 'signal')

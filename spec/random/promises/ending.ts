@@ -46,8 +46,9 @@ export const ENDING_PROMISES: ManualPromise[] = [
   },
   {
     says: 'Commands and queries that are still waiting fail with `ConnectionError` (`CLOSED`)',
-    ...onEitherEnd(({ began, server }, { closedAt }) => {
-      if (closedAt && !server) equal(now(), Math.max(began, closedAt), 'it has outlived the client')
+    ...onEitherEnd(({ began, server }, { blocks, closedAt }) => {
+      if (closedAt && !server)
+        equal(blocks.unblockedSince(Math.max(began, closedAt)), 0, 'it has outlived the client')
     }),
   },
   {
@@ -64,26 +65,28 @@ export const ENDING_PROMISES: ManualPromise[] = [
   },
   {
     says: 'Streams, monitors, memberships and `keepTags` complete at once',
-    onComplete({ isEndless, isLate, keeper, server }, { endingAt = Infinity }) {
+    onComplete({ isEndless, isLate, keeper, server }, { blocks, endingAt = Infinity }) {
       // `respond` completes after its last answer, and `keepTags` after its last change.
       if (isEndless && !isLate && !server)
-        ok(now() - (keeper?.releasedAt ?? endingAt) <= (keeper ? 5_000 : 0))
+        ok(blocks.unblockedSince(keeper?.releasedAt ?? endingAt) <= (keeper ? 5_000 : 0))
     },
   },
   {
     says: 'emits once the streams have completed',
     onDraining(world) {
       // A stream that has just begun may still be inside `subscribe`, and only ends after that.
-      for (const { began } of world.running('listen')) equal(began, now(), 'a stream is still running')
+      for (const { began } of world.running('listen'))
+        equal(world.blocks.unblockedSince(began), 0, 'a stream is still running')
     },
   },
   {
     says: 'The client closes when those in flight have ended.',
-    onComplete({ call, began }, { client, hasHadFault, uses }) {
+    onComplete({ call, began }, { blocks, client, hasHadFault, uses }) {
       if (call !== 'drain') return
       equal(client.toJSON().status, 'closed')
       const hasHadQueries = uses.some(({ call, server }) => call === 'listen' || server?.arrived.length)
-      if (!hasHadFault && !hasHadQueries) ok(now() - began < 5_000, 'it has waited for nothing')
+      if (!hasHadFault && !hasHadQueries)
+        ok(blocks.unblockedSince(began) < 5_000, 'it has waited for nothing')
     },
     onError(use, world) {
       const couldBeSent = world.statuses.includes('ready') || world.stayedCalm(use)
@@ -102,7 +105,7 @@ export const ENDING_PROMISES: ManualPromise[] = [
   },
   {
     says: 'Once all queries are answered and all commands have finished, the client closes at once.',
-    onComplete({ call, began }, { answeredAt, deliveredAt, hasHadFault, uses }) {
+    onComplete({ call, began }, { answeredAt, blocks, deliveredAt, hasHadFault, uses }) {
       if (call !== 'drain' || hasHadFault) return
       const others = uses.filter((use) => !['drain', 'signal'].includes(use.call))
       const lastReason = Math.max(
@@ -110,13 +113,15 @@ export const ENDING_PROMISES: ManualPromise[] = [
         ...others.map(({ endedAt }) => endedAt ?? now()),
         ...Array.from(deliveredAt, ([text, at]) => answeredAt.get(text) ?? at + 5_000),
       )
-      ok(now() <= lastReason, `it has waited ${now() - lastReason} ms for nothing`)
+      ok(blocks.unblockedSince(lastReason) <= 0, `it has waited ${now() - lastReason} ms for nothing`)
     },
   },
   {
     says: 'Milliseconds after which the client closes in any case.',
-    ...onEitherEnd(({ call, began, error, timeout = Infinity }) => {
-      if (call === 'drain') ok(error ? now() - began === timeout : now() - began <= timeout)
+    ...onEitherEnd(({ call, began, error, timeout = Infinity }, { blocks }) => {
+      if (call !== 'drain') return
+      ok(blocks.unblockedSince(began + timeout) <= 0, 'it has outlived its timeout')
+      if (error) ok(now() - began >= timeout, 'it has failed before its timeout')
     }),
   },
   {

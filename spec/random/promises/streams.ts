@@ -39,10 +39,10 @@ export const STREAM_PROMISES: ManualPromise[] = [
   },
   {
     says: 'You only get events that happen after you have subscribed.',
-    atEnd({ firedAt, uses }) {
+    atEnd({ blocks, firedAt, uses }) {
       for (const use of only('listen', uses))
         for (const text of textsOf(use))
-          ok(Number(firedAt.get(text)) >= use.began, `the event ${text} is older`)
+          ok(blocks.unblockedSince(Number(firedAt.get(text)), use.began) <= 0, `the event ${text} is older`)
     },
   },
   {
@@ -81,13 +81,18 @@ export const STREAM_PROMISES: ManualPromise[] = [
   {
     says: 'The client waits until the queries that have arrived are answered',
     atEnd(world) {
-      for (const { server, ended } of world.uses) {
-        for (const { code, message } of server?.errors ?? [])
+      for (const { began, server, ended } of world.uses) {
+        const mayFail = world.hasHadFault || world.blocks.anySince(began)
+        for (const { code, message } of server?.errors ?? []) {
+          if (message.includes('the deadline of the query has passed') && world.blocks.anySince(began))
+            continue
           // Once another pipeline has answered, a drain does not wait for this one's commands.
-          ok(code === 'CLOSED' || (CODES.includes(code) && world.hasHadFault), message)
+          ok(code === 'CLOSED' || (CODES.includes(code) && mayFail), message)
+        }
         if (!server?.answers || ended === 'unsubscribed' || world.wasCutShort) continue
         for (const query of server.arrived)
-          if (world.stayedCalm(query)) equal(world.answers.get(query.text), query.text)
+          if (world.stayedCalm(query) && !world.blocks.anySince(query.at))
+            equal(world.answers.get(query.text), query.text)
       }
     },
   },

@@ -8,6 +8,7 @@ import type { ManualPromise } from './promise'
 const onCalmEnd =
   (check: (keeper: Keeper, world: World) => void) =>
   (use: Use, world: World): void => {
+    if (world.blocks.anySince(use.keeper?.releasedAt ?? world.endingAt ?? use.began)) return
     if (use.keeper && world.stayedCalm(use) && !world.wasCutShort && !use.isLate) check(use.keeper, world)
   }
 

@@ -104,6 +104,12 @@ export const CALLS: Steps = {
     },
   },
   unsubscribe: action(8, (world, variant) => pick(world.running(), variant)?.subscription.unsubscribe()),
+  /** Synchronous work, once or repeatedly. Only some themes have it, because it loosens the checks. */
+  block: action(0, ({ blocks }, variant) => {
+    const length = choose(variant, 5, 40, 200, 400, 700, 1_000, 2_500, 6_000, 15_000, 130_000)
+    const [times, gap] = choose(Math.floor(variant / 10), [1, 0], [1, 0], [2, 0], [2, 50], [5, 1], [20, 0])
+    void blocks.repeat(length, times, gap) // The next steps run between the repetitions.
+  }),
 
   drain: {
     weight: 4,

@@ -41,6 +41,11 @@ export const FAULTS: Steps = {
     agent.wasSilenced = true
     agent.test.faults.next(choose(variant, ...COMMANDS)).silence()
   }),
+  /** Whatever the next command is. */
+  silenceAll: fault(0, (agent) => {
+    agent.wasSilenced = true
+    agent.test.faults.next('*').silence()
+  }),
   split: fault(2, ({ test }, variant) => test.faults.split(40 + variant)),
   wipeTags: fault(2, ({ test }, variant) => {
     if (test.running) test.update('self', choose(variant, {}, { role: 'other' }))
