@@ -258,6 +258,14 @@ describe.each([40, 150, 600])('until of keepTags, after a pause of %d ms,', (pau
     expect(removed()).toEqual([])
   })
 
+  it('removes nothing if the connection is lost during the second query', async () => {
+    const { agent, clock, kept, removed } = await withoutReplyTo('query')
+    agent.drop()
+    await clock.pass(1_000)
+    expect(kept.completed).toBe(true)
+    expect(removed()).toEqual([])
+  })
+
   it('gives both queries 5 s together', async () => {
     const { agent, clock, kept } = await withoutReplyTo('query', 4_000)
     await clock.pass(3_999)

@@ -4,6 +4,7 @@ import {
   filter,
   finalize,
   merge,
+  NEVER,
   Observable,
   of,
   startWith,
@@ -11,7 +12,6 @@ import {
   switchAll,
   switchMap,
   takeUntil,
-  tap,
   zip,
 } from 'rxjs'
 import { TimeoutError } from '../../errors'
@@ -88,13 +88,14 @@ export class LastChangeTimeout {
    * gets a second attempt first, within the same `replyLimit`.
    */
   private runOrGiveUp<T>(run: Run, call: Call<T>): Observable<T> {
+    const giveUp = (): Observable<never> => {
+      this.callTimedOutAfterBlock.next()
+      return NEVER
+    }
     return run(call).pipe(
       catchError((error: unknown) => {
-        if (call.command === 'query' && this.isTimeoutAfterBlock(error)) return run(call)
-        throw error
-      }),
-      tap({
-        error: (error: unknown) => this.isTimeoutAfterBlock(error) && this.callTimedOutAfterBlock.next(),
+        if (!this.isTimeoutAfterBlock(error)) throw error
+        return call.command === 'query' ? run(call).pipe(catchError(giveUp)) : giveUp()
       }),
     )
   }
