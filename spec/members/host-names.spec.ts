@@ -173,6 +173,19 @@ it.each<[dns.LookupOptions, number[]]>([
     )
 })
 
+it.each(['node', 'Node', 'NODE', 'nOdE'])('a tag called %s has no host name', async (tag) => {
+  agent.join({ name: 'db-1', addr: '127.0.0.21', tags: { [tag]: 'api-2' } })
+  agent.join({ name: 'db-2', addr: '127.0.0.22', tags: { [tag]: 'unknown' } })
+  expect(await addresses('api-2.node.serf')).toEqual(['127.0.0.12'])
+  expect(await addresses('db-1.node.serf')).toEqual(['127.0.0.21'])
+  await expect(find('unknown.node.serf')).rejects.toMatchObject({ code: 'ENOTFOUND' })
+})
+
+it.each(['k8s.node', 'K8s.Node', 'Node.pool', 'Nodes'])('a tag called %s has a host name', async (tag) => {
+  agent.join({ name: 'db-1', addr: '127.0.0.21', tags: { [tag]: 'blue' } })
+  expect(await addresses(`blue.${tag.toLowerCase()}.serf`)).toEqual(['127.0.0.21'])
+})
+
 it('lookup names an address once if several members have it', async () => {
   agent.join({ name: 'api-1b', addr: '127.0.0.11', tags: api })
   expect(await addresses('api-1b.node.serf')).toEqual(['127.0.0.11'])

@@ -27,7 +27,7 @@ function hostsOf(members: Members): Hosts {
   for (const { name, tags, status, addr } of members.values()) {
     if (status !== 'alive' || addr === '') continue
     add(name, 'node', addr)
-    for (const [tag, value] of Object.entries(tags)) if (tag !== 'node') add(value, tag, addr)
+    for (const [tag, value] of Object.entries(tags)) if (tag.toLowerCase() !== 'node') add(value, tag, addr)
   }
   return hosts
 }
