@@ -11,9 +11,9 @@ export const anywherePattern = (pattern: string): string => `(?s:.*)(?:${pattern
 
 /**
  * A pattern that matches this name, and perhaps similar ones: special characters, and bytes that are not UTF-8, match
- * any character.
+ * any character. A newline stays as it is, because `.` does not match it. Source: Go, regexp/syntax/doc.go.
  */
-export const namePattern = (name: string): string => name.replace(/[^\w-]/gu, '.')
+export const namePattern = (name: string): string => name.replace(/[^\w\n-]/gu, '.')
 
 /**
  * Whether a pattern may be invalid. The last range has the characters that `exactText` uses for bytes that are not

@@ -72,6 +72,27 @@ describe.each(agentKinds)('ask and self, $kind', ({ kind, startCluster }) => {
   }, 120_000)
 })
 
+// A template can put the output of `hostname` into `node_name`, with its newline.
+describe.each(agentKinds)('with a newline in the name of a node, $kind', ({ start }) => {
+  it.each(['web-1\n', 'web-1\r\n', '\nweb-1', 'web\n1', 'web.1\n\n'])(
+    'ask and self find %j, and only by that name',
+    async (name) => {
+      const agent = await start({ name })
+      try {
+        using client = createClient({ port: agent.port })
+        observe(client.stream('query:ping').pipe(respond(() => 'pong')))
+        expect(await valueOf(client.self())).toMatchObject({ name })
+        const response = await valueOf(client.ask(name, 'ping', '', { timeout: 10_000 }))
+        expect(response).toMatchObject({ from: name, text: 'pong' })
+        for (const other of [name.replaceAll('\n', ''), name.replaceAll('\n', ' '), `${name}\n`])
+          expect(await failureOf(client.ask(other, 'ping'))).toMatchObject({ code: 'NO_MEMBER' })
+      } finally {
+        await agent.stop()
+      }
+    },
+  )
+})
+
 it('ask and self compare the whole name, where a pattern would match another in Latin-1 too', async () => {
   const [own, other, unknown] = ['M\u{10fefc}ller', 'M\u{10fee4}ller', 'M\u{10fef6}ller'] as const
   await using agent = await TestAgent.start({ name: own, members: [{ name: other, status: 'failed' }] })
