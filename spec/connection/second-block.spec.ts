@@ -3,8 +3,7 @@ import { ready } from '../support/peers/ready'
 import { ManualClock } from '../support/time/manual-clock'
 
 /** A connection with a timeout of 500 ms, whose first command has got its reply after a block of this length. */
-async function afterBlock(ms: number) {
-  const clock = new ManualClock()
+async function afterBlock(ms: number, clock = new ManualClock()) {
   const { peer, connection } = await ready({ timeout: 500 }, clock)
   const reply = async (): Promise<void> => {
     peer.reply(await peer.seqOf('event'))
@@ -16,6 +15,13 @@ async function afterBlock(ms: number) {
   await reply()
   expect(first.completed).toBe(true)
   return { clock, connection, peer, reply }
+}
+
+/** Node's timers count whole ms, so they can fire a little early. */
+class EarlyClock extends ManualClock {
+  override after(delay: number, callback: () => void) {
+    return super.after(delay > 1 ? delay - 0.5 : delay, callback)
+  }
 }
 
 describe('a command that begins while the timeout of an earlier one is extended', () => {
@@ -72,6 +78,28 @@ describe('a command that begins while the timeout of an earlier one is extended'
     await clock.pass(1_000)
     clock.block(3_000)
     await clock.pass(0)
+    expect(event.error).toMatchObject({ code: 'TIMEOUT' })
+  })
+
+  it('also counts as overdue before the second block if the timer for its deadline has fired early', async () => {
+    const { clock, connection } = await afterBlock(3_000, new EarlyClock())
+    const event = observe(connection.event('second'))
+    await clock.pass(499.5)
+    expect(event.ended).toBe(false)
+    clock.block(3_000)
+    await clock.pass(0)
+    expect(event.error).toMatchObject({ code: 'TIMEOUT' })
+  })
+
+  it('keeps its whole extension if a shorter third block follows', async () => {
+    const { clock, connection } = await afterBlock(60_000)
+    const event = observe(connection.event('second'))
+    await clock.step(4_000) // Its timeout is 3,500 ms late, and is extended by as much.
+    observe(connection.event('third'))
+    await clock.step(600)
+    await clock.pass(3_500 - 600 - 1)
+    expect(event.ended).toBe(false)
+    await clock.pass(1)
     expect(event.error).toMatchObject({ code: 'TIMEOUT' })
   })
 
