@@ -42,6 +42,11 @@ export class Blocks {
     return sum(recent.map(({ from, to }) => Math.min(to - from, LONGEST_EXTENSION)))
   }
 
+  /** Whether a block can have delayed something that began and ended at these times. */
+  anyDuring(began: number, ended: number): boolean {
+    return this.past.some(({ to }) => to >= began && to <= ended)
+  }
+
   /** Whether there has been a block since this time, or just before it. */
   anySince(began: number): boolean {
     return this.extensionSince(began) > 0

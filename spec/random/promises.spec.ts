@@ -1,31 +1,10 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
-import { withoutSerf } from '../support/run/processes'
 import { pages } from '../support/run/snippets'
+import { planOf, random, withFault } from './launch'
 import { PROMISES } from './promises'
 
 const root = join(__dirname, '../..')
-
-/** The sequences replace the timers of their process, so they cannot run inside jest. */
-async function random(
-  args: string[],
-  nodeOptions: string[] = [],
-): Promise<{ status: unknown; output: string }> {
-  const child = spawn(process.execPath, [...nodeOptions, '--import', 'tsx', 'spec/random/run.ts', ...args], {
-    cwd: root,
-    env: withoutSerf(process.env),
-    timeout: 400_000,
-  })
-  const [stdout, stderr, [status]] = await Promise.all([
-    text(child.stdout),
-    text(child.stderr),
-    once(child, 'close') as Promise<unknown[]>,
-  ])
-  return { status, output: stdout + stderr }
-}
 
 it('the promises of the manual hold for random calls and faults', async () => {
   const { status, output } = await random(['--runs', '450', '--seed', '1'])
@@ -39,15 +18,7 @@ it.concurrent.each([
   ['fails for an unhandled rejection', 'Promise.reject("planted")', 1, 'has failed'],
   ['prints another failure', 'process.emitWarning("planted")', 0, 'has not happened again'],
 ])('the run %s that does not come again, with its plan', async (_, fault, status, verdict) => {
-  const plan = JSON.stringify({
-    options: {},
-    agents: 1,
-    authKey: '',
-    scripts: 0,
-    jitter: 0,
-    steps: [],
-    end: 'close',
-  })
+  const plan = planOf({ steps: [] })
   const atFirstStatus = `import { subscribe, unsubscribe } from 'node:diagnostics_channel'
     subscribe('serfx:connection', function once() {
       unsubscribe('serfx:connection', once)
@@ -62,11 +33,8 @@ it.concurrent.each([
 })
 
 describe('a command to a silent agent, whose deadline passes in a second block,', () => {
-  const plan = JSON.stringify({
+  const plan = planOf({
     options: { timeout: 300 },
-    agents: 1,
-    authKey: '',
-    scripts: 0,
     jitter: 0,
     steps: [
       { name: 'members', variant: 0, pause: 1 },
@@ -74,7 +42,6 @@ describe('a command to a silent agent, whose deadline passes in a second block,'
       { name: 'block', variant: 33, pause: 1 }, // 400 ms twice, with 50 ms in between
       { name: 'members', variant: 0, pause: 65_000 },
     ],
-    end: 'close',
   })
 
   it('ends in time', async () => {
@@ -85,10 +52,34 @@ describe('a command to a silent agent, whose deadline passes in a second block,'
   })
 
   it('fails the run if its extension never ends', async () => {
-    const withFault = ['--require', 'tsx/cjs', '--require', './spec/random/endless-extension.ts']
-    expect(await random(['--plan', plan], withFault)).toEqual({
+    expect(await random(['--plan', plan], withFault('endless-extension'))).toEqual({
       status: 1,
       output: expect.stringContaining('it has taken more than 1102 ms outside of blocks'),
+    })
+  })
+})
+
+describe('a query that is answered a second before a block', () => {
+  const plan = planOf({
+    steps: [
+      { name: 'serve', variant: 6, pause: 1 },
+      { name: 'userQuery', variant: 0, pause: 1_000 },
+      { name: 'block', variant: 0 },
+    ],
+    end: 'drain',
+  })
+
+  it('passes the run', async () => {
+    expect(await random(['--plan', plan])).toEqual({
+      status: 0,
+      output: expect.stringContaining('All promises hold'),
+    })
+  })
+
+  it('fails the run if its answer is lost, because the block came too late to be the cause', async () => {
+    expect(await random(['--plan', plan], withFault('lost-answers'))).toEqual({
+      status: 1,
+      output: expect.stringContaining('the query 2 has no answer'),
     })
   })
 })

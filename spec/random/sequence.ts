@@ -33,6 +33,9 @@ const OPERATORS: Record<NonNullable<Step['around']>, MonoTypeOperatorFunction<un
 /** Longer than any freeze, pause or check of tags, in ms. */
 const TIME_TO_RECOVER = 45_000
 
+/** How long a map may take to follow a change, in ms. Beside a script, the list is read once a second. */
+const TIME_TO_FOLLOW = 1_100
+
 /** Carries out one plan, and checks the promises. */
 export class Sequence {
   /** The first promise that has not held, and how. */
@@ -184,10 +187,24 @@ export class Sequence {
     const id = world.nextId()
     for (const step of [CLUSTER['userEvent'], CLUSTER['log'], CALLS['retag']]) void step?.run(world, 0, id)
     for (const { test } of world.agents) test.join({ name: 'm2', tags: { id } })
-    await sleep(1_100)
+    await sleep(TIME_TO_FOLLOW)
+    await this.followTags()
     const uses = running.filter(({ ended }) => !ended)
     if (!world.stayedCalm({ calm }) || world.endingAt || world.blocks.anySince(began)) return
     this.check(({ afterProbe }) => afterProbe?.(world, { id, uses, ...lookup }))
+  }
+
+  /**
+   * The probe can reach a callback that ends a `keepTags`, which only removes its tags a second later. The maps then
+   * need time again. Each step has one such callback at most, so a client that keeps setting tags cannot stall this.
+   */
+  private async followTags(): Promise<void> {
+    const { plan, requests } = this.world
+    for (let callbacks = plan.steps.length; callbacks > 0; callbacks--) {
+      const changedAt = requests.findLast(({ command }) => command === 'tags')?.at ?? -Infinity
+      if (changedAt + TIME_TO_FOLLOW <= now()) return
+      await sleep(changedAt + TIME_TO_FOLLOW - now())
+    }
   }
 
   private async end(): Promise<void> {

@@ -64,7 +64,17 @@ export interface Keeper {
 export interface Server {
   /** Whether it answers the queries that reach it. */
   readonly answers: boolean
-  readonly arrived: { text: string; at: number; calm: object | undefined }[]
+  readonly arrived: ArrivedQuery[]
+  /** When `respond` has passed on each query, by its payload. It does so once the answer is confirmed or has failed. */
+  readonly passedOnAt: Map<string, number>
   /** What `respond` has passed to `onError`. */
   readonly errors: SerfError[]
+}
+
+/** A query that has entered a pipeline. */
+export interface ArrivedQuery {
+  readonly text: string
+  readonly at: number
+  /** The world's `calm` at that time. */
+  readonly calm: object | undefined
 }

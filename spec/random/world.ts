@@ -63,8 +63,11 @@ export class World {
   isLeaving = false
   /** Whether the client was ended without time to finish its work. */
   wasCutShort = false
+  /** Whether it was closed in the callback for `connecting`, which runs inside the `subscribe` that needs the agent. */
+  wasClosedInsideSubscribe = false
   /** How many ids have been handed out. */
   ids = 0
+  private isInsideSubscribe = false
   private lastUsed: SimulatedAgent
 
   private constructor(
@@ -82,13 +85,7 @@ export class World {
       { ...options, waitOnFirstConnect: this.waitsOnFirstConnect, addresses, authKey, socket },
       { clock: this.clock, random: () => jitter },
     )
-    this.client.status$.subscribe((status) => {
-      this.statuses.push(status)
-      if (status === 'closed') this.closedAt = now()
-      if (status !== 'ready') return
-      this.connectedAt.push(now())
-      this.attempts = 0
-    })
+    this.client.status$.subscribe((status) => this.onStatus(status))
     this.client.gaps$.subscribe(() => (this.eventsBeforeGap = this.events.length))
     this.lastUsed = agents[0]
     for (const agent of agents) this.record(agent)
@@ -100,7 +97,7 @@ export class World {
     return new World(plan, [await start(first, 0), ...(plan.agents > 1 ? [await start(second, 3)] : [])])
   }
 
-  /** The agent that has received the latest request. */
+  /** The agent that has received the latest request, other than a ping. */
   get agent(): SimulatedAgent {
     return this.lastUsed
   }
@@ -158,6 +155,20 @@ export class World {
       if (test.running && test !== except?.test) test.userEvent('e', text, { coalesce: false })
   }
 
+  private onStatus(status: ClientStatus): void {
+    this.statuses.push(status)
+    if (status === 'connecting') {
+      this.isInsideSubscribe = true
+      queueMicrotask(() => (this.isInsideSubscribe = false))
+    } else if (status === 'ready') {
+      this.connectedAt.push(now())
+      this.attempts = 0
+    } else if (status === 'closed') {
+      this.closedAt = now()
+      this.wasClosedInsideSubscribe = this.isInsideSubscribe
+    }
+  }
+
   /** The agents share the process, so a block freezes them too. That is a fault once it can cost the connection. */
   private afterBlock(): void {
     const limit = this.plan.options.heartbeat ?? SILENCE_LIMIT
@@ -181,7 +192,8 @@ export class World {
         filter: Type,
         scripts: agent.scripts,
       })
-      this.lastUsed = agent
+      // After a failover, a monitor stays with the previous agent, and its heartbeat goes on there.
+      if (command !== 'get-coordinate') this.lastUsed = agent
     })
   }
 }

@@ -1,5 +1,6 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import { now } from '../virtual-time'
+import { joinsEndingMembership, unconfirmedAnswers } from './allowances'
 import { type ManualPromise, onEitherEnd } from './promise'
 
 export const ENDING_PROMISES: ManualPromise[] = [
@@ -39,8 +40,9 @@ export const ENDING_PROMISES: ManualPromise[] = [
   },
   {
     says: 'and so does any command or stream that you subscribe to later',
-    onComplete({ call, keeper, status }) {
-      if (status === 'closed' && !keeper?.untilDraining)
+    onComplete(use, world) {
+      const { call, keeper, status } = use
+      if (status === 'closed' && !keeper?.untilDraining && !joinsEndingMembership(use, world))
         ok(['drain', 'lookup', 'signal', 'leave'].includes(call), 'it has not failed')
     },
   },
@@ -105,13 +107,15 @@ export const ENDING_PROMISES: ManualPromise[] = [
   },
   {
     says: 'Once all queries are answered and all commands have finished, the client closes at once.',
-    onComplete({ call, began }, { answeredAt, blocks, deliveredAt, hasHadFault, uses }) {
+    onComplete({ call, began }, world) {
+      const { answeredAt, blocks, deliveredAt, hasHadFault, uses } = world
       if (call !== 'drain' || hasHadFault) return
       const others = uses.filter((use) => !['drain', 'signal'].includes(use.call))
       const lastReason = Math.max(
         began,
         ...others.map(({ endedAt }) => endedAt ?? now()),
         ...Array.from(deliveredAt, ([text, at]) => answeredAt.get(text) ?? at + 5_000),
+        ...unconfirmedAnswers(world).map(({ at }) => at + 5_000),
       )
       ok(blocks.unblockedSince(lastReason) <= 0, `it has waited ${now() - lastReason} ms for nothing`)
     },

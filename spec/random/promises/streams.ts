@@ -90,9 +90,14 @@ export const STREAM_PROMISES: ManualPromise[] = [
           ok(code === 'CLOSED' || (CODES.includes(code) && mayFail), message)
         }
         if (!server?.answers || ended === 'unsubscribed' || world.wasCutShort) continue
-        for (const query of server.arrived)
-          if (world.stayedCalm(query) && !world.blocks.anySince(query.at))
-            equal(world.answers.get(query.text), query.text)
+        for (const query of server.arrived) {
+          const lastChance = Math.min(
+            server.passedOnAt.get(query.text) ?? Infinity,
+            world.closedAt ?? Infinity,
+          )
+          if (world.stayedCalm(query) && !world.blocks.anyDuring(query.at, lastChance))
+            equal(world.answers.get(query.text), query.text, `the query ${query.text} has no answer`)
+        }
       }
     },
   },

@@ -12,8 +12,10 @@ const onCalmEnd =
     if (use.keeper && world.stayedCalm(use) && !world.wasCutShort && !use.isLate) check(use.keeper, world)
   }
 
+/** After its `until`, a `keepTags` still runs for a while, but no longer keeps its tags. */
 function expectTags(world: World): void {
-  for (const { names } of keepers(world)) equal(world.agent.tags[names.at(-1) ?? ''], 'kept')
+  for (const { names, releasedAt } of keepers(world))
+    if (!releasedAt) equal(world.agent.tags[names.at(-1) ?? ''], 'kept')
 }
 
 export const TAG_PROMISES: ManualPromise[] = [

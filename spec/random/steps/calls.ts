@@ -194,7 +194,8 @@ function serve(world: World, variant: number): Call {
     decline,
     ({ text }) => text,
   )
-  const server: Server = { answers: parser !== refuse && answer !== decline, arrived: [], errors: [] }
+  const answers = parser !== refuse && answer !== decline
+  const server: Server = { answers, arrived: [], passedOnAt: new Map(), errors: [] }
   const source$ = world.client.stream(variant < 45 ? 'query:q0' : 'query:q1').pipe(
     tap(({ text }) => server.arrived.push({ text, at: now(), calm: world.calm })),
     tap((query) => world.markDelivered(query)),
@@ -202,6 +203,7 @@ function serve(world: World, variant: number): Call {
     variant % 7 < 3 ? delayWhen(() => sleep(2_000)) : identity,
     parser ? parse<QueryEvent, typeof parser>(parser, { onError: decline }) : identity,
     respond(answer, { onError: (error) => void server.errors.push(error as SerfError) }),
+    tap(({ text }) => server.passedOnAt.set(text, now())),
   )
   return { ...endless(source$), server }
 }

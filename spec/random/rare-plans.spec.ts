@@ -1,0 +1,64 @@
+/** Sequences in which the client is right or does no harm, and which random plans reach only once in thousands. */
+import { planOf, random } from './launch'
+import type { Plan } from './plan'
+
+const PLANS: Record<string, Partial<Plan>> = {
+  'a membership completes if it begins just after a close() in the callback for `connecting`': {
+    steps: [
+      { name: 'signal', variant: 23, inner: { name: 'close', variant: 0, at: 'value' } },
+      { name: 'signal', variant: 27, inner: { name: 'membership', variant: 0, at: 'value' } },
+    ],
+  },
+  'drain waits for a query whose subscriber has left before its answer was confirmed': {
+    steps: [
+      { name: 'serve', variant: 0, pause: 1, around: 'take(1)' },
+      { name: 'userQuery', variant: 0 },
+      { name: 'userQuery', variant: 0, pause: -1 },
+      { name: 'drain', variant: 0 },
+    ],
+  },
+  'a map beside a script takes a second to show the tags that the probe has had removed': {
+    scripts: 3,
+    steps: [
+      { name: 'keepTags', variant: 55 },
+      { name: 'membership', variant: 0 },
+      { name: 'listen', variant: 0, inner: { name: 'until', variant: 0, at: 'value' } },
+    ],
+  },
+  'a monitor pings the previous agent after a failover': {
+    options: { heartbeat: 2_500 },
+    agents: 2,
+    steps: [
+      { name: 'monitor', variant: 0, pause: 1_200 },
+      { name: 'drop', variant: 3 },
+      { name: 'drop', variant: 15 },
+      { name: 'membership', variant: 0, pause: 2_700 },
+      { name: 'members', variant: 0 },
+    ],
+  },
+  'a keepTags still runs after its `until`, but no longer keeps its tags': {
+    steps: [
+      { name: 'keepTags', variant: 16, inner: { name: 'untilAndTags', variant: 0, at: 'end' } },
+      { name: 'monitor', variant: 0, inner: { name: 'keepTags', variant: 58, at: 'value' } },
+      { name: 'listen', variant: 0, inner: { name: 'until', variant: 0, at: 'value' } },
+    ],
+  },
+  'tags times out late behind the last change of a keepTags on a frozen agent': {
+    options: { timeout: 2_000 },
+    steps: [
+      { name: 'keepTags', variant: 22 },
+      { name: 'keepTags', variant: 0 },
+      { name: 'listen', variant: 0, pause: 4_000 },
+      { name: 'freeze', variant: 59 },
+      { name: 'until', variant: 0 },
+      { name: 'query', variant: 0, inner: { name: 'tags', variant: 0, at: 'end' } },
+    ],
+  },
+}
+
+it.each(Object.entries(PLANS))('the run passes when %s', async (_, plan) => {
+  expect(await random(['--plan', planOf(plan)])).toEqual({
+    status: 0,
+    output: expect.stringContaining('All promises hold'),
+  })
+})
