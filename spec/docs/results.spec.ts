@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { filter, firstValueFrom } from 'rxjs'
 import { TestAgent } from 'serfx/testing'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { replaced } from '../support/hosts/manual'
@@ -55,6 +56,24 @@ it('ask.mjs prints the answers, and ends with status 1 if no agent runs', async 
   agent.faults.refuse()
   const stderr = expect.stringMatching(/^ECONNREFUSED .*\n$/) as string
   expect(await start(agent, 'ask.mjs').ended).toEqual({ status: 1, stdout: '', stderr })
+})
+
+it('ask.mjs names a node that has not answered', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1', members: [{ name: 'web-2' }] })
+  agent.onQuery('kernel', ({ node }) => (node === 'web-1' ? 'Linux' : undefined))
+  const stdout = 'web-1 Linux\nweb-2 has not answered\n'
+  expect(await start(agent, save('ask.mjs')).ended).toEqual({ status: 0, stdout, stderr: '' })
+})
+
+it('new-failures.mjs leaves out a member that had failed before it started', async () => {
+  const members = [{ name: 'old', status: 'failed' as const }, { name: 'new' }]
+  await using agent = await TestAgent.start({ members })
+  const listed = firstValueFrom(agent.requests$.pipe(filter(({ command }) => command === 'members')))
+  await using program = start(agent, save('new-failures.mjs'))
+  await listed
+  agent.fail('new')
+  await program.printed('new has failed\n')
+  expect(program.output.stdout).toBe('new has failed\n')
 })
 
 it('in-order.mjs handles one event after another, also after an error', async () => {
