@@ -1,6 +1,6 @@
 /** Sequences in which the client is right or does no harm, and which random plans reach only once in thousands. */
 import { planOf, random } from './launch'
-import type { Plan } from './plan'
+import type { Plan, Step } from './plan'
 
 const PLANS: Record<string, Partial<Plan>> = {
   'a membership completes if it begins just after a close() in the callback for `connecting`': {
@@ -52,6 +52,15 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'freeze', variant: 59 },
       { name: 'until', variant: 0 },
       { name: 'query', variant: 0, inner: { name: 'tags', variant: 0, at: 'end' } },
+    ],
+  },
+  'tags times out even later behind the last changes of four keepTags': {
+    options: { timeout: 300 },
+    steps: [
+      ...Array<Step>(4).fill({ name: 'keepTags', variant: 1, pause: 1 }),
+      ...Array<Step>(4).fill({ name: 'until', variant: 0, pause: 1 }),
+      { name: 'freeze', variant: 3, pause: 1_350 },
+      { name: 'tags', variant: 0 },
     ],
   },
 }

@@ -26,7 +26,7 @@ export function unconfirmedAnswers({ uses }: World): ArrivedQuery[] {
 
 /**
  * By how many ms a `tags` may time out late, because it only notices its timeout in its turn. The calls before it
- * usually time out first. But the last change of a `keepTags` gets a new timeout after it has asked the other programs.
+ * usually time out first. But each `keepTags` that ends gets a new timeout after it has asked the other programs.
  */
 export function waitForTurn({ began, error, tag }: Use, world: World, timeout: number): number {
   const deadline = began + timeout
@@ -35,5 +35,5 @@ export function waitForTurn({ began, error, tag }: Use, world: World, timeout: n
     (keeper.releasedAt ?? world.endingAt ?? Infinity) <= deadline &&
     deadline < endedAt
   const hasMissedTurn = tag !== undefined && error?.code === 'TIMEOUT' && error.notSent
-  return hasMissedTurn && world.hasHadFault && world.uses.some(isEndingAtDeadline) ? timeout : 0
+  return hasMissedTurn && world.hasHadFault ? timeout * world.uses.filter(isEndingAtDeadline).length : 0
 }
