@@ -84,7 +84,10 @@ it.concurrent('ask.mjs prints the answers of answer.mjs on the other hosts', asy
   // answer.mjs does not say when it has connected.
   await eventually(async () => {
     const lines = await network.host(1).node(fromManual('ask.mjs')).succeeded()
-    expect(lines.sort()).toEqual(answering.map(({ name }) => `${name} ${type()} ${release()}`))
+    expect(lines.sort()).toEqual([
+      `${network.host(1).name} has not answered`,
+      ...answering.map(({ name }) => `${name} ${type()} ${release()}`),
+    ])
   })
 })
 
