@@ -17,7 +17,7 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'drain', variant: 0 },
     ],
   },
-  'a map beside a script takes a second to show the tags that the probe has had removed': {
+  'a map beside a script needs another second after the probe has ended a keepTags': {
     scripts: 3,
     steps: [
       { name: 'keepTags', variant: 55 },

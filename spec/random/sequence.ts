@@ -188,17 +188,17 @@ export class Sequence {
     for (const step of [CLUSTER['userEvent'], CLUSTER['log'], CALLS['retag']]) void step?.run(world, 0, id)
     for (const { test } of world.agents) test.join({ name: 'm2', tags: { id } })
     await sleep(TIME_TO_FOLLOW)
-    await this.followTags()
+    await this.waitForMapsAfterTags()
     const uses = running.filter(({ ended }) => !ended)
     if (!world.stayedCalm({ calm }) || world.endingAt || world.blocks.anySince(began)) return
     this.check(({ afterProbe }) => afterProbe?.(world, { id, uses, ...lookup }))
   }
 
   /**
-   * The probe can reach a callback that ends a `keepTags`, which only removes its tags a second later. The maps then
-   * need time again. Each step has one such callback at most, so a client that keeps setting tags cannot stall this.
+   * The probe can trigger a callback that ends a `keepTags`. Its tags are removed a second later, and the maps need
+   * time to show that. The loop runs at most once for each step, so it ends even if a faulty client keeps setting tags.
    */
-  private async followTags(): Promise<void> {
+  private async waitForMapsAfterTags(): Promise<void> {
     const { plan, requests } = this.world
     for (let callbacks = plan.steps.length; callbacks > 0; callbacks--) {
       const changedAt = requests.findLast(({ command }) => command === 'tags')?.at ?? -Infinity

@@ -65,7 +65,7 @@ export interface Server {
   /** Whether it answers the queries that reach it. */
   readonly answers: boolean
   readonly arrived: ArrivedQuery[]
-  /** When `respond` has passed on each query, by its payload. It does so once the answer is confirmed or has failed. */
+  /** When `respond` has passed on each query, by its payload: after a confirmed or failed answer, or without one. */
   readonly passedOnAt: Map<string, number>
   /** What `respond` has passed to `onError`. */
   readonly errors: SerfError[]

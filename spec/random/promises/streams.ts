@@ -1,6 +1,7 @@
 import { deepEqual, equal, fail, ok } from 'node:assert/strict'
 import type { SerfEvent } from 'serfx'
-import type { Use } from '../use'
+import type { ArrivedQuery, Server, Use } from '../use'
+import type { World } from '../world'
 import { CODES } from './commands'
 import type { ManualPromise } from './promise'
 
@@ -8,6 +9,16 @@ const textsOf = ({ values }: Use): string[] =>
   (values as SerfEvent[]).flatMap((event) => (event.type === 'user' ? event.text : []))
 
 const only = (call: string, uses: readonly Use[]): Use[] => uses.filter((use) => use.call === call)
+
+/** A block can only delay an answer while the query is in its pipeline. No block excuses a query that stays there. */
+function mayHaveBeenDelayed(
+  { at, text }: ArrivedQuery,
+  server: Server,
+  { blocks, closedAt = Infinity }: World,
+): boolean {
+  const passedOnAt = server.passedOnAt.get(text)
+  return passedOnAt !== undefined && blocks.anyDuring(at, Math.min(passedOnAt, closedAt))
+}
 
 export const STREAM_PROMISES: ManualPromise[] = [
   {
@@ -90,14 +101,9 @@ export const STREAM_PROMISES: ManualPromise[] = [
           ok(code === 'CLOSED' || (CODES.includes(code) && mayFail), message)
         }
         if (!server?.answers || ended === 'unsubscribed' || world.wasCutShort) continue
-        for (const query of server.arrived) {
-          const lastChance = Math.min(
-            server.passedOnAt.get(query.text) ?? Infinity,
-            world.closedAt ?? Infinity,
-          )
-          if (world.stayedCalm(query) && !world.blocks.anyDuring(query.at, lastChance))
+        for (const query of server.arrived)
+          if (world.stayedCalm(query) && !mayHaveBeenDelayed(query, server, world))
             equal(world.answers.get(query.text), query.text, `the query ${query.text} has no answer`)
-        }
       }
     },
   },
