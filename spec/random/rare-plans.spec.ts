@@ -63,6 +63,15 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'tags', variant: 0 },
     ],
   },
+  'tags times out late behind the checks of three keepTags that an earlier block has made overdue': {
+    options: { timeout: 300 },
+    steps: [
+      ...Array<Step>(3).fill({ name: 'keepTags', variant: 1, pause: 1 }),
+      { name: 'freeze', variant: 3, pause: 3_100 },
+      { name: 'block', variant: 7, pause: 5_500 },
+      { name: 'tags', variant: 0 },
+    ],
+  },
 }
 
 it.each(Object.entries(PLANS))('the run passes when %s', async (_, plan) => {

@@ -2,6 +2,7 @@
  * Where the client departs from a promise without harming a program. Each function allows for one cause, and has a
  * plan in rare-plans.spec.ts. CONTRIBUTING.md says when to add one.
  */
+import { LONGEST_EXTENSION } from '../blocks'
 import type { ArrivedQuery, Use } from '../use'
 import type { World } from '../world'
 
@@ -24,17 +25,33 @@ export function unconfirmedAnswers({ uses }: World): ArrivedQuery[] {
     .filter(({ text }) => !answering.some(({ server }) => server?.passedOnAt.has(text)))
 }
 
-/**
- * By how many ms a `tags` may time out late, because it only notices its timeout in its turn. The calls before it
- * usually time out first. But each `keepTags` that ends gets a new timeout after it has asked the other programs, until
- * it gives up after 5 s.
- */
-export function delayBehindKeepTags({ began, error, tag }: Use, world: World, timeout: number): number {
+/** The `keepTags` calls that a `tags` may have waited for until after its timeout, which it only notices in its turn. */
+function keepTagsAhead({ began, error, tag }: Use, world: World, timeout: number): Use[] {
   const hasMissedTurn = tag !== undefined && error?.code === 'TIMEOUT' && error.notSent
-  if (!hasMissedTurn || !world.hasHadFault) return 0
-  const ahead = world.uses.filter(
-    ({ endedAt = Infinity, keeper }) =>
-      keeper && (keeper.releasedAt ?? world.endingAt ?? Infinity) <= began && endedAt > began + timeout,
+  if (!hasMissedTurn || !world.hasHadFault) return []
+  return world.uses.filter(
+    (use) => use.keeper && use.began <= began && (use.endedAt ?? Infinity) > began + timeout,
   )
-  return Math.min(ahead.length * timeout, Math.max(0, 5_000 - timeout))
+}
+
+/**
+ * By how many ms a `tags` may time out late behind `keepTags` calls that end. The calls before it usually time out
+ * first. But each of these gets a new timeout after it has asked the other programs, until it gives up after 5 s.
+ */
+export function delayBehindLastChanges(tags: Use, world: World, timeout: number): number {
+  const ending = keepTagsAhead(tags, world, timeout).filter(
+    ({ keeper }) => (keeper?.releasedAt ?? world.endingAt ?? Infinity) <= tags.began,
+  )
+  return Math.min(ending.length * timeout, Math.max(0, 5_000 - timeout))
+}
+
+/**
+ * By how many ms a `tags` may time out late behind the checks of `keepTags`, even long after a block. A check that the
+ * block has made overdue gets an extension for each of its two requests, which makes the next check overdue too.
+ */
+export function delayBehindOverdueChecks(tags: Use, world: World, timeout: number): number {
+  const hasBlockedCheck = world.uses.some(
+    ({ began, endedAt = Infinity, keeper }) => keeper && world.blocks.anyDuring(began, endedAt),
+  )
+  return hasBlockedCheck ? keepTagsAhead(tags, world, timeout).length * 2 * LONGEST_EXTENSION : 0
 }

@@ -5,7 +5,7 @@ import { QUERY_TIME } from '../simulated-agent'
 import type { Use } from '../use'
 import { now } from '../virtual-time'
 import type { World } from '../world'
-import { delayBehindKeepTags } from './allowances'
+import { delayBehindLastChanges, delayBehindOverdueChecks } from './allowances'
 import { type ManualPromise, onEitherEnd } from './promise'
 
 /** These say something about the cluster, and need no fault. */
@@ -79,7 +79,9 @@ export const COMMAND_PROMISES: ManualPromise[] = [
       const { began, commands = Infinity, queries = 0 } = use
       const timeout = timeoutOf(use, world)
       const limit = commands * (timeout + 2) + queries * (QUERY_TIME + AFTER_DEADLINE)
-      const extended = limit + extensionOf(use, world) + delayBehindKeepTags(use, world, timeout)
+      const delay =
+        delayBehindLastChanges(use, world, timeout) + delayBehindOverdueChecks(use, world, timeout)
+      const extended = limit + extensionOf(use, world) + delay
       ok(
         world.blocks.unblockedSince(began) <= extended,
         `it has taken more than ${extended} ms outside of blocks`,
