@@ -274,6 +274,39 @@ describe('membership', () => {
     },
   )
 
+  it('gives a new subscriber the last known members if the agent is down, and no list was read since a reconnect', async () => {
+    const { agent, client, clock, maps } = following('ab')
+    await clock.pass(0)
+    maps.unsubscribe()
+    agent.drop()
+    await clock.pass(20_000)
+    agent.refusing = true
+    agent.drop()
+    await clock.pass(0)
+    const late = observe(client.membership())
+    await clock.pass(0)
+    expect(late.values).toEqual(maps.values)
+  })
+
+  it.each(['abc', 'a'])(
+    'with rejoinGrace: 0 keeps the map %s if a connection is lost before its first list',
+    async (names) => {
+      const { agent, clock, lists, maps, shown } = following('abc', { rejoinGrace: 0 })
+      await clock.pass(0)
+      lists(...Array.from(names, (name) => memberOf(name)))
+      agent.drop()
+      await clock.pass(1_000)
+      expect(shown()).toBe(names)
+      const before = [...maps.values]
+      agent.silent.add('members')
+      for (let losses = 0; losses < 2; losses++) {
+        agent.drop()
+        await clock.pass(2_000)
+      }
+      expect(maps.values).toEqual(before)
+    },
+  )
+
   it('gives a new subscriber the last known members after a second if the agent is frozen', async () => {
     const { agent, client, clock, maps } = following('ab')
     await clock.pass(0)

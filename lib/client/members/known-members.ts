@@ -24,6 +24,8 @@ export class KnownMembers {
   /** Including the unconfirmed ones. `undefined` before the first list. */
   private members: Members | undefined
   private unconfirmed = new Set<string>()
+  /** They become `unconfirmed` with the first list of a connection. Until then, nothing says that they are gone. */
+  private toConfirm: Set<string> | undefined
   private followers = 0
   /** Times of the clock. `disconnectedAt` is `Infinity` while there is a connection. */
   private followedAt = -Infinity
@@ -71,6 +73,8 @@ export class KnownMembers {
   /** Takes over the agent's list. The map stays the same object if nothing has changed. */
   update(listed: readonly Member[]): void {
     this.updateBeforeRestart(listed)
+    this.unconfirmed = this.toConfirm ?? this.unconfirmed
+    this.toConfirm = undefined
     const { members = new Map<string, Member>(), unconfirmed } = this
     if (this.graceLeft(this.longestGrace) <= 0) unconfirmed.clear()
     if (unconfirmed.size > 0) for (const { name } of listed) unconfirmed.delete(name)
@@ -115,7 +119,7 @@ export class KnownMembers {
     if (!members) return
     this.members = members
     const alive = [...members.values()].filter(({ status }) => status === 'alive')
-    this.unconfirmed = new Set(this.wasCurrent ? alive.map(({ name }) => name) : [])
+    this.toConfirm = new Set(this.wasCurrent ? alive.map(({ name }) => name) : [])
     this.reconnectedAt = this.clock.now()
     // An unused client does not notice a restart. If several members are gone at once, it assumes one, although they
     // may also have been pruned.

@@ -32,6 +32,12 @@ export const MEMBER_PROMISES: ManualPromise[] = [
     },
   },
   {
+    says: 'While the agent is down, the last map remains',
+    onValue({ call, values }) {
+      if (call === 'membership') ok((values.at(-1) as Map<string, Member>).has('self'), 'self is missing')
+    },
+  },
+  {
     says: 'It uses the last known members while the agent is down or alone after a restart',
     onError({ call, began, error, member }, { changed, listedAt = Infinity }) {
       if (call !== 'lookup' || began <= listedAt) return
