@@ -36,6 +36,16 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'members', variant: 0 },
     ],
   },
+  'a block causes a failover, and only the previous agent has a tag': {
+    options: { timeout: 300 },
+    agents: 2,
+    steps: [
+      { name: 'tags', variant: 0 },
+      { name: 'event', variant: 0, pause: 65_000 },
+      { name: 'event', variant: 0 },
+      { name: 'block', variant: 25 },
+    ],
+  },
   'a keepTags still runs after its `until`, but no longer keeps its tags': {
     steps: [
       { name: 'keepTags', variant: 16, inner: { name: 'untilAndTags', variant: 0, at: 'end' } },

@@ -193,7 +193,13 @@ export class World {
         scripts: agent.scripts,
       })
       // After a failover, a monitor stays with the previous agent, and its heartbeat goes on there.
-      if (command !== 'get-coordinate') this.lastUsed = agent
+      if (command !== 'get-coordinate') this.use(agent)
     })
+  }
+
+  /** A block can let an attempt to connect time out. The client then fails over, as it does after a fault. */
+  private use(agent: SimulatedAgent): void {
+    if (agent !== this.lastUsed && this.blocks.anySince(now())) this.markFault()
+    this.lastUsed = agent
   }
 }
