@@ -288,6 +288,22 @@ describe('membership', () => {
     expect(late.values).toEqual(maps.values)
   })
 
+  it('gives a new subscriber the last map if its members were unconfirmed, and nobody has followed them since', async () => {
+    const { agent, client, clock, lists, maps } = following('abc')
+    await clock.pass(0)
+    lists(memberOf('a'))
+    agent.drop()
+    await clock.pass(1_000)
+    maps.unsubscribe()
+    await clock.pass(6_000)
+    agent.drop()
+    await clock.pass(20_000)
+    agent.refusing = true
+    agent.drop()
+    await clock.pass(0)
+    expect([...(await firstValueFrom(client.membership())).keys()].join('')).toBe('abc')
+  })
+
   it.each(['abc', 'a'])(
     'with rejoinGrace: 0 keeps the map %s if a connection is lost before its first list',
     async (names) => {

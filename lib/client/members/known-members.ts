@@ -120,6 +120,7 @@ export class KnownMembers {
     this.members = members
     const alive = [...members.values()].filter(({ status }) => status === 'alive')
     this.toConfirm = new Set(this.wasCurrent ? alive.map(({ name }) => name) : [])
+    if (!this.wasCurrent) this.unconfirmed.clear()
     this.reconnectedAt = this.clock.now()
     // An unused client does not notice a restart. If several members are gone at once, it assumes one, although they
     // may also have been pruned.
