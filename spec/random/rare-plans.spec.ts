@@ -46,6 +46,20 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'block', variant: 25 },
     ],
   },
+  'lookup misses a member for a moment after a membership with other options has seen it return': {
+    agents: 2,
+    jitter: 0.3,
+    steps: [
+      { name: 'signal', variant: 0, inner: { name: 'membership', variant: 17, at: 'value' } },
+      { name: 'lookup', variant: 0, pause: 1 },
+      { name: 'restart', variant: 11 },
+      { name: 'restart', variant: 51, pause: 12_000 },
+      { name: 'lookup', variant: 0, pause: 1 },
+      { name: 'restart', variant: 0, pause: 20 },
+      { name: 'restart', variant: 0, pause: 20 },
+      { name: 'lookup', variant: 0 },
+    ],
+  },
   'a keepTags still runs after its `until`, but no longer keeps its tags': {
     steps: [
       { name: 'keepTags', variant: 16, inner: { name: 'untilAndTags', variant: 0, at: 'end' } },

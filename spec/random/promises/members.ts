@@ -3,6 +3,7 @@ import type { Member } from 'serfx'
 import type { Use } from '../use'
 import { now } from '../virtual-time'
 import type { World } from '../world'
+import { lagsBehindOtherMembership } from './allowances'
 import type { ManualPromise } from './promise'
 
 function expectList(uses: readonly Use[], { agent }: World): void {
@@ -39,9 +40,11 @@ export const MEMBER_PROMISES: ManualPromise[] = [
   },
   {
     says: 'It uses the last known members while the agent is down or alone after a restart',
-    onError({ call, began, error, member }, { changed, listedAt = Infinity }) {
+    onError({ call, began, error, member }, world) {
+      const { changed, listedAt = Infinity } = world
       if (call !== 'lookup' || began <= listedAt) return
       equal(error.code, 'ENOTFOUND')
+      if (lagsBehindOtherMembership(world)) return
       ok(member === 'm3' || changed.size > 0, `it has not found ${member}`)
     },
   },
