@@ -285,7 +285,7 @@ describe('membership', () => {
     await clock.pass(0)
     const late = observe(client.membership())
     await clock.pass(0)
-    expect(late.values).toEqual(maps.values)
+    expect(late.values.map((members) => [...members.keys()])).toEqual([['a', 'b']])
   })
 
   it('gives a new subscriber the last map if its members were unconfirmed, and nobody has followed them since', async () => {

@@ -196,12 +196,12 @@ export class World {
         wasAlone: agent.test.members.length === 1,
       })
       // After a failover, a monitor stays with the previous agent, and its heartbeat goes on there.
-      if (command !== 'get-coordinate') this.use(agent)
+      if (command !== 'get-coordinate') this.markUsed(agent)
     })
   }
 
   /** A block can let an attempt to connect time out. The client then fails over, as it does after a fault. */
-  private use(agent: SimulatedAgent): void {
+  private markUsed(agent: SimulatedAgent): void {
     if (agent !== this.lastUsed && this.blocks.anySince(now())) this.markFault()
     this.lastUsed = agent
   }

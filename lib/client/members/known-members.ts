@@ -24,7 +24,7 @@ export class KnownMembers {
   /** Including the unconfirmed ones. `undefined` before the first list. */
   private members: Members | undefined
   private unconfirmed = new Set<string>()
-  /** They become `unconfirmed` with the first list of a connection. Until then, nothing says that they are gone. */
+  /** Replaces `unconfirmed` when the first list of a connection arrives, so that no member is dropped before that. */
   private toConfirm: Set<string> | undefined
   private followers = 0
   /** Times of the clock. `disconnectedAt` is `Infinity` while there is a connection. */
@@ -120,6 +120,7 @@ export class KnownMembers {
     this.members = members
     const alive = [...members.values()].filter(({ status }) => status === 'alive')
     this.toConfirm = new Set(this.wasCurrent ? alive.map(({ name }) => name) : [])
+    // Without a subscriber, no list may come, and the unconfirmed members of the previous connection would expire.
     if (!this.wasCurrent) this.unconfirmed.clear()
     this.reconnectedAt = this.clock.now()
     // An unused client does not notice a restart. If several members are gone at once, it assumes one, although they

@@ -25,7 +25,7 @@ export function unconfirmedAnswers({ uses }: World): ArrivedQuery[] {
     .filter(({ text }) => !answering.some(({ server }) => server?.passedOnAt.has(text)))
 }
 
-/** The `keepTags` calls that a `tags` may have waited for until after its timeout, which it only notices in its turn. */
+/** A `tags` only notices its timeout in its turn. These are the `keepTags` calls that may have delayed that turn. */
 function keepTagsAhead({ began, error, tag }: Use, world: World, timeout: number): Use[] {
   const hasMissedTurn = tag !== undefined && error?.code === 'TIMEOUT' && error.notSent
   if (!hasMissedTurn || !world.hasHadFault) return []
