@@ -59,6 +59,22 @@ it('membership shows what a real agent lists, while members change, fail, are re
   }
 }, 240_000)
 
+it('membership gives the last known members if a real agent has restarted, and is down before it has sent a list', async () => {
+  await using agent = await SerfAgent.start({ name: 'a' })
+  using client = createClient({ port: agent.port, reconnect: { initialDelay: 10, maxDelay: 50 } })
+  const names = async () => [...(await firstValueFrom(client.membership({ rejoinGrace: 0 }))).keys()]
+  const gaps = observe(client.gaps$)
+  const statuses = observe(client.status$)
+  observe(client.stream('user')) // So that the client reconnects without reading the list.
+  expect(await names()).toEqual(['a'])
+
+  await using restarted = await agent.restarted()
+  await until('the client is connected again', () => gaps.values.length > 0)
+  await restarted.stop()
+  await until('the connection is lost', () => statuses.values.at(-1) === 'reconnecting')
+  expect(await names()).toEqual(['a'])
+})
+
 /** A member with Serf's names of its fields. */
 const asSent = ({ addr, ...member }: Member) =>
   Object.fromEntries(
