@@ -120,7 +120,7 @@ export class KnownMembers {
     this.members = members
     const alive = [...members.values()].filter(({ status }) => status === 'alive')
     this.toConfirm = new Set(this.wasCurrent ? alive.map(({ name }) => name) : [])
-    // Without a subscriber, no list may come, and the unconfirmed members of the previous connection would expire.
+    // Without a subscriber, the client might never read a list. Members must not expire in the meantime.
     if (!this.wasCurrent) this.unconfirmed.clear()
     this.reconnectedAt = this.clock.now()
     // An unused client does not notice a restart. If several members are gone at once, it assumes one, although they

@@ -35,8 +35,8 @@ function keepTagsAhead({ began, error, tag }: Use, world: World, timeout: number
 }
 
 /**
- * By how many ms a `tags` may time out late behind `keepTags` calls that end. The calls before it usually time out
- * first. But each of these gets a new timeout after it has asked the other programs, until it gives up after 5 s.
+ * By how many ms a `tags` may time out late behind `keepTags` calls that end. Each of them asks the other programs, and
+ * then makes its last change with a new timeout, which can end after that of the `tags`. It gives up after 5 s.
  */
 export function delayBehindLastChanges(tags: Use, world: World, timeout: number): number {
   const ending = keepTagsAhead(tags, world, timeout).filter(
