@@ -20,10 +20,12 @@ const STAYS_CURRENT = 5_000
  */
 export class KnownMembers {
   /** For `lookup`: the members from before a restart, of any age, for as long as the agent is alone. */
-  beforeRestart: Members | undefined
+  private beforeRestart: Members | undefined
   /** Including the unconfirmed ones. `undefined` before the first list. */
   private members: Members | undefined
   private unconfirmed = new Set<string>()
+  /** `members` without the unconfirmed ones. It is kept, because `lookup` works out the host names of each new map. */
+  private confirmed: Members | undefined
   /** Replaces `unconfirmed` when the first list of a connection arrives, so that no member is dropped before that. */
   private toConfirm: Set<string> | undefined
   private followers = 0
@@ -62,7 +64,12 @@ export class KnownMembers {
     const { members, unconfirmed } = this
     this.longestGrace = Math.max(this.longestGrace, grace)
     if (!members || unconfirmed.size === 0 || this.graceLeft(grace) > 0) return members
-    return new Map([...members].filter(([name]) => !unconfirmed.has(name)))
+    return (this.confirmed ??= new Map([...members].filter(([name]) => !unconfirmed.has(name))))
+  }
+
+  /** The members in which `lookup` searches. No `rejoinGrace` of a subscriber applies to them. */
+  forLookup(): Members | undefined {
+    return this.beforeRestart ?? this.current(REJOIN_GRACE)
   }
 
   /** How many ms of a grace period remain. The time stands still while there is no connection. */
@@ -82,6 +89,7 @@ export class KnownMembers {
       const before = members.get(member.name)
       return !before || !sameMember(before, member)
     })
+    if (changed.length > 0 || !hasSameNames(this.confirmed, listed)) this.confirmed = undefined
     const size = listed.length + unconfirmed.size
     if (this.members && changed.length === 0 && members.size === size) return
 
@@ -127,4 +135,8 @@ export class KnownMembers {
     // may also have been pruned.
     if (this.wasLost || this.wasCurrent || alive.length > 2) this.beforeRestart ??= members
   }
+}
+
+function hasSameNames(members: Members | undefined, listed: readonly Member[]): boolean {
+  return members?.size === listed.length && listed.every(({ name }) => members.has(name))
 }
