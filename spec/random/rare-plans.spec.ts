@@ -46,7 +46,7 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'block', variant: 25 },
     ],
   },
-  'lookup misses a member for a moment after a membership with other options has seen it return': {
+  'lookup finds a member as soon as a membership with other options has seen it return': {
     agents: 2,
     jitter: 0.3,
     steps: [

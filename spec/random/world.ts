@@ -17,8 +17,6 @@ interface Request {
   filter: string | undefined
   /** The scripts of the agent at that moment. */
   scripts: readonly string[]
-  /** Whether the agent listed only itself at that moment. */
-  wasAlone: boolean
 }
 
 /** Without a heartbeat, a client drops a connection on which a command has waited for this many ms. */
@@ -193,7 +191,6 @@ export class World {
         id: Tags?.id ?? String(Payload),
         filter: Type,
         scripts: agent.scripts,
-        wasAlone: agent.test.members.length === 1,
       })
       // After a failover, a monitor stays with the previous agent, and its heartbeat goes on there.
       if (command !== 'get-coordinate') this.markUsed(agent)

@@ -55,14 +55,3 @@ export function delayBehindOverdueChecks(tags: Use, world: World, timeout: numbe
   )
   return hasBlockedCheck ? keepTagsAhead(tags, world, timeout).length * 2 * LONGEST_EXTENSION : 0
 }
-
-/**
- * `lookup` forgets the members from before a restart once any membership has read a list with other members. If that
- * membership has other options, the map of `lookup` can still have only the agent, until its pause of 50 ms is over.
- */
-export function lagsBehindOtherMembership({ blocks, requests, uses }: World): boolean {
-  const lists = requests.filter(({ command }) => command === 'members')
-  const afterRejoin = lists.findLast(({ wasAlone }, index) => !wasAlone && lists[index - 1]?.wasAlone)
-  const hasOtherOptions = uses.some(({ options = {} }) => Object.keys(options).length > 0)
-  return hasOtherOptions && afterRejoin !== undefined && blocks.unblockedSince(afterRejoin.at) <= 50
-}

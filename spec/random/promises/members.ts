@@ -3,7 +3,6 @@ import type { Member } from 'serfx'
 import type { Use } from '../use'
 import { now } from '../virtual-time'
 import type { World } from '../world'
-import { lagsBehindOtherMembership } from './allowances'
 import type { ManualPromise } from './promise'
 
 function expectList(uses: readonly Use[], { agent }: World): void {
@@ -40,11 +39,9 @@ export const MEMBER_PROMISES: ManualPromise[] = [
   },
   {
     says: 'It uses the last known members while the agent is down or alone after a restart',
-    onError({ call, began, error, member }, world) {
-      const { changed, listedAt = Infinity } = world
+    onError({ call, began, error, member }, { changed, listedAt = Infinity }) {
       if (call !== 'lookup' || began <= listedAt) return
       equal(error.code, 'ENOTFOUND')
-      if (lagsBehindOtherMembership(world)) return
       ok(member === 'm3' || changed.size > 0, `it has not found ${member}`)
     },
   },
