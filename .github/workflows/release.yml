@@ -8,6 +8,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # The package's name on npm. CONTRIBUTING.md says what to do if npm refuses it.
+  NPM_NAME: serfx
+
 jobs:
   pack:
     runs-on: ubuntu-latest
@@ -30,11 +34,13 @@ jobs:
       # npm rejects provenance that comes from another repository than the one in package.json.
       - name: Write the repository's address into package.json
         run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+      - name: Write the name on npm into package.json
+        run: npm pkg set "name=$NPM_NAME"
       - run: npm pack
       - uses: actions/upload-artifact@v7
         with:
           name: package
-          path: serfx-*.tgz
+          path: '*.tgz'
           if-no-files-found: error
 
   test:
@@ -61,7 +67,7 @@ jobs:
         with:
           name: package
       - name: Publish with provenance
-        run: npm publish ./serfx-*.tgz --provenance --access public --tag "$DIST_TAG"
+        run: npm publish ./*.tgz --provenance --access public --tag "$DIST_TAG"
         env:
-          # `npm install serfx` must not get a prerelease, such as v2.0.0-rc.1.
+          # A plain `npm install` must not get a prerelease, such as v2.0.0-rc.1.
           DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}

@@ -10,6 +10,10 @@ function commandsOf(page: string): string[] {
   return [...blocks.flatMap((code) => code.split('\n')), ...(text.match(/(?<=`)npm [^`]+/g) ?? [])]
 }
 
+/** Whether a command installs this package from npm, by its name or as an alias of a scoped package. */
+const installsFromNpm = (command: string, name = 'serfx'): boolean =>
+  new RegExp(`^npm install ${name}(@npm:@[\\w.-]+/${name})? rxjs$`).test(command)
+
 // An interactive zsh and cmd pass a comment on as arguments, and cmd does not expand `*`.
 test.each(['README.md', 'CONTRIBUTING.md', 'examples/dashboard/README.md'])(
   'no command in %s has a comment or a wildcard',
@@ -28,7 +32,7 @@ test.each([
   const commands = commandsOf(page)
   const files = commands.join('\n').match(/[^\s/]+\.tgz/g) ?? []
   // Once the package is on npm, the page needs no packed file.
-  const isFromNpm = files.length === 0 && commands.includes(`npm install ${name} rxjs`)
+  const isFromNpm = files.length === 0 && commands.some((command) => installsFromNpm(command, name))
   expect(files).toEqual(isFromNpm ? [] : [`${name}-${version}.tgz`])
   expect(commands.join('\n')).not.toContain('$') // cmd has no `$(…)` and no `$file`.
 })
@@ -40,7 +44,20 @@ test.each(['README.md', 'CONTRIBUTING.md', 'docs/install.md', 'examples/dashboar
     const commands = commandsOf(page).flatMap((line) => line.split('&&'))
     const packs = commands.filter((command) => command.includes('npm pack'))
     // Once the package is on npm, a page may install it from there instead.
-    expect(packs.length > 0 || commands.includes('npm install serfx rxjs')).toBe(true)
+    expect(packs.length > 0 || commands.some((command) => installsFromNpm(command))).toBe(true)
     expect(commands.filter((command) => command.includes('--ignore-scripts=false'))).toEqual(packs)
   },
+)
+
+// Otherwise these specs would fail once the pages are rewritten for npm, and stop the first release.
+test('the commands that CONTRIBUTING.md gives for the README count as an installation from npm', () => {
+  expect(commandsOf('CONTRIBUTING.md').filter((command) => installsFromNpm(command))).toEqual([
+    'npm install serfx rxjs',
+    'npm install serfx@npm:@OWNER/serfx rxjs',
+  ])
+})
+
+test.each(['npm install @owner/serfx rxjs', 'npm install serfx@npm:@owner/other rxjs', 'npm install serfx'])(
+  '%s does not count as an installation from npm',
+  (command) => expect(installsFromNpm(command)).toBe(false),
 )
