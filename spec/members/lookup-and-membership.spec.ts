@@ -126,7 +126,14 @@ describe('lookup beside a membership with other options', () => {
     lists(names)
     const maps = observe(client.membership(options))
     await passInUse(100)
-    return { agent, lists, found, passInUse, shown: () => [...(maps.values.at(-1)?.keys() ?? [])].join('') }
+    return {
+      agent,
+      client,
+      lists,
+      found,
+      passInUse,
+      shown: () => [...(maps.values.at(-1)?.keys() ?? [])].join(''),
+    }
   }
 
   it('uses a list that only that membership has read, and sends no request for it', async () => {
@@ -154,6 +161,27 @@ describe('lookup beside a membership with other options', () => {
     },
   )
 
+  it('keeps an unlisted member after these 10 s until the agent has answered, because it may be back', async () => {
+    const { agent, lists, found, passInUse, shown } = await following('abc', { resync: 0 })
+    lists('ab')
+    agent.drop()
+    await passInUse(100 + 9_999)
+    agent.silent.add('members')
+    await passInUse(200)
+    expect([shown(), await found()]).toEqual(['abc', 'abc'])
+  })
+
+  it('no longer has that member if the client is closed after these 10 s without another list', async () => {
+    const { agent, client, lists, found, passInUse } = await following('abc', { resync: 0 })
+    lists('ab')
+    agent.drop()
+    await passInUse(100 + 9_999)
+    agent.silent.add('members')
+    await passInUse(200)
+    client.close()
+    expect(await found()).toBe('ab')
+  })
+
   it.each([0, 60_000])(
     'keeps all members while a restarted agent is alone, in spite of a rejoinGrace of %d ms',
     async (rejoinGrace) => {
@@ -177,26 +205,30 @@ describe('the map of lookup after its 10 s, while a longer rejoinGrace keeps a m
     const clock = new ManualClock()
     const status$ = new Subject<ClientStatus>()
     const known = new KnownMembers(status$, clock)
-    /** The agent comes back with these members, and the 10 s pass. */
+    /** Takes over a list as that membership does. */
+    const read = (listed: Member[]) => {
+      known.update(listed)
+      return known.publish(60_000)
+    }
+    /** The agent comes back with these members, and still lists them after the 10 s. */
     const restart = (names: string) => {
       for (const status of ['ready', 'reconnecting', 'ready'] as const) status$.next(status)
-      known.update(listOf(names))
+      read(listOf(names))
       clock.block(REJOIN_GRACE)
+      read(listOf(names))
     }
     known.follow()
-    known.update(listOf('abc'))
-    known.current(60_000)
+    read(listOf('abc'))
     restart('ab')
-    return { known, restart }
+    return { known, read, restart }
   }
 
   it('stays the same object, also when the agent lists the same members again', () => {
-    const { known } = afterGrace()
+    const { known, read } = afterGrace()
     const first = known.forLookup()
     expect([...(first?.keys() ?? [])]).toEqual(['a', 'b'])
-    expect(known.current(60_000)?.size).toBe(3)
-    expect(known.forLookup()).toBe(first)
-    known.update(listOf('ba'))
+    expect(known.current(REJOIN_GRACE)).toBe(first)
+    expect(read(listOf('ba'))?.size).toBe(3)
     expect(known.forLookup()).toBe(first)
   })
 
@@ -207,15 +239,13 @@ describe('the map of lookup after its 10 s, while a longer rejoinGrace keeps a m
     ['the kept member returns while another is gone', listOf('ac')],
     ['a member fails', [memberOf('a'), memberOf('b', { status: 'failed' })]],
   ])('is replaced when %s', (_, listed) => {
-    const { known } = afterGrace()
-    known.forLookup()
-    known.update(listed)
+    const { known, read } = afterGrace()
+    read(listed)
     expect([...(known.forLookup()?.values() ?? [])]).toEqual(listed)
   })
 
   it('is replaced when another member is unlisted after a second restart', () => {
     const { known, restart } = afterGrace()
-    known.forLookup()
     restart('ac')
     expect([...(known.forLookup()?.keys() ?? [])]).toEqual(['a', 'c'])
   })

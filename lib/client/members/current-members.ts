@@ -4,7 +4,7 @@ import { RpcError, SerfError, TimeoutError } from '../../errors'
 import { Broadcast } from '../../support/broadcast'
 import { after$ } from '../../support/clock'
 import { timeout$ } from '../../support/timeout'
-import type { Members } from './known-members'
+import { type Members, REJOIN_GRACE } from './known-members'
 import type { MembershipParts } from './membership'
 
 /** How long the members are kept up to date after a lookup, in ms, so that the next one needs no new list. */
@@ -36,7 +36,7 @@ export function currentMembers(
   return merge(lingering$.pipe(throwIfEmpty(ended)), timedOut$).pipe(
     take(1),
     catchError((error: unknown) => {
-      const members = known.forLookup()
+      const members = known.publish(REJOIN_GRACE)
       if (members && !(error instanceof RpcError)) return of(members)
       throw error
     }),

@@ -21,6 +21,8 @@ const STAYS_CURRENT = 5_000
 export class KnownMembers {
   /** For `lookup`: the members from before a restart, of any age, for as long as the agent is alone. */
   private beforeRestart: Members | undefined
+  /** For `lookup`: the members at the latest `publish`, with the default grace period. */
+  private published: Members | undefined
   /** Including the unconfirmed ones. `undefined` before the first list. */
   private members: Members | undefined
   private unconfirmed = new Set<string>()
@@ -67,9 +69,18 @@ export class KnownMembers {
     return (this.confirmed ??= new Map([...members].filter(([name]) => !unconfirmed.has(name))))
   }
 
-  /** The members in which `lookup` searches. No `rejoinGrace` of a subscriber applies to them. */
+  /**
+   * Returns `current(grace)` for a subscriber, and brings `lookup` up to date. If `lookup` went by the clock instead,
+   * it would drop a member at the end of the grace period, just before the list arrives that confirms it.
+   */
+  publish(grace: number): Members | undefined {
+    this.published = this.current(REJOIN_GRACE)
+    return this.current(grace)
+  }
+
+  /** The members in which `lookup` searches. `undefined` before the first list. */
   forLookup(): Members | undefined {
-    return this.beforeRestart ?? this.current(REJOIN_GRACE)
+    return this.beforeRestart ?? this.published
   }
 
   /** How many ms of a grace period remain. The time stands still while there is no connection. */

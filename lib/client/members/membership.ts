@@ -130,7 +130,7 @@ export function membershipOf(
       endWith(undefined),
     )
     return merge(updated$, noAnswer$).pipe(
-      map(() => known.current(rejoinGrace)),
+      map(() => known.publish(rejoinGrace)),
       filter((members) => members !== undefined),
       distinctUntilChanged(sameObjects),
       takeUntil(ended$),
