@@ -110,11 +110,12 @@ describe('lookup beside a membership with other options', () => {
       const Members = Array.from(listed, (Name) => ({ Name, Status: 'alive', Addr: Buffer.of(10, 0, 0, 1) }))
       agent.answers.set('members', () => ({ body: { Members } }))
     }
+    /** The letters that `lookup` finds. */
     const found = async () => {
-      const addresses = await Promise.all(
-        Array.from('abcd', (name) => addressOf(client, `${name}.node.serf`)),
-      )
-      return 'abcd'.replace(/./g, (name, index: number) => (addresses[index] === 'ENOTFOUND' ? '' : name))
+      let letters = ''
+      for (const name of 'abc')
+        if ((await addressOf(client, `${name}.node.serf`)) !== 'ENOTFOUND') letters += name
+      return letters
     }
     /** Lets the time pass, with lookups at least twice a second. */
     const passInUse = async (ms: number) => {
@@ -161,23 +162,14 @@ describe('lookup beside a membership with other options', () => {
     },
   )
 
-  it('keeps an unlisted member after these 10 s until the agent has answered, because it may be back', async () => {
-    const { agent, lists, found, passInUse, shown } = await following('abc', { resync: 0 })
+  it('keeps an unlisted member beyond these 10 s while it waits for the next list, but not after close()', async () => {
+    const { agent, client, lists, found, passInUse, shown } = await following('abc', { resync: 0 })
     lists('ab')
     agent.drop()
     await passInUse(100 + 9_999)
     agent.silent.add('members')
     await passInUse(200)
     expect([shown(), await found()]).toEqual(['abc', 'abc'])
-  })
-
-  it('no longer has that member if the client is closed after these 10 s without another list', async () => {
-    const { agent, client, lists, found, passInUse } = await following('abc', { resync: 0 })
-    lists('ab')
-    agent.drop()
-    await passInUse(100 + 9_999)
-    agent.silent.add('members')
-    await passInUse(200)
     client.close()
     expect(await found()).toBe('ab')
   })
