@@ -182,7 +182,8 @@ export class Client extends Commands {
    * It fails with `ENOTFOUND` if no alive member has the name. It uses the last known members while the agent is down
    * or alone after a restart, and after the client has ended.
    * @example
-   * http.get('http://api.role.serf:8080/health', { lookup }, (response) => console.log(response.statusCode))
+   * const agent = new http.Agent({ lookup }) // a new connection for each request, which spreads the load
+   * http.get('http://api.role.serf:8080/health', { agent }, (response) => response.pipe(process.stdout))
    */
   readonly lookup: typeof dns.lookup
 

@@ -17,6 +17,7 @@ const MARKS = {
   'backup.mjs': '// backup.mjs',
   'peers.mjs': '// peers.mjs',
   'pausable.mjs': '// pausable.mjs',
+  'host-names.mjs': 'http://api.role.serf:8080/',
   'log.mjs': '// log.mjs',
   'disk.mjs': '// disk.mjs',
   'gaps.mjs': '// gaps.mjs',
