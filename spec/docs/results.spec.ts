@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { filter, firstValueFrom } from 'rxjs'
 import { TestAgent } from 'serfx/testing'
@@ -139,6 +139,33 @@ it('typed.mjs tells the sender of a bad query what is wrong', async () => {
   expect((await agent.query('deploy', '{"version":"2"}'))?.text).toBe('installing 2')
   expect(program.output.stderr).toBe('')
 })
+
+describe.each(['refine', 'transform'])(
+  'typed.mjs with the async %s of its page, twice on one field',
+  (method) => {
+    const page = readFileSync(join(root, 'docs/payloads.md'), 'utf8')
+    const check = page.split('`').find((code) => code.startsWith(`.${method}(`)) ?? ''
+    const database = `
+    const load = async (version) => (version === 'down' ? Promise.reject(new Error('no database')) : version)
+    const exists = (version) => load(version).then(Boolean)`
+
+    it.each([
+      ['the schema', 'Deploy'],
+      ['parseAsync', '({ text }) => Deploy.parseAsync(JSON.parse(text))'],
+    ])('refuses a payload and keeps running if the database is down, with %s', async (_, parser) => {
+      const edit = (code: string) => {
+        const checked = replaced(code, 'z.string()', `z.string()${check}${check}`)
+        return replaced(checked, 'parse(Deploy,', `parse(${parser},`) + database
+      }
+      await using agent = await TestAgent.start({ queryTimeout: 30_000 })
+      await using program = start(agent, save('typed.mjs', edit))
+      await agent.streaming('query:deploy')
+      expect((await agent.query('deploy', '{"version":"down"}'))?.text).toContain('invalid payload')
+      expect((await agent.query('deploy', '{"version":"2"}'))?.text).toBe('installing 2')
+      expect(program.output.stderr).toBe('')
+    })
+  },
+)
 
 it('gather.mjs asks a silent node again, and names those without an answer', async () => {
   const members = [{ name: 'lossy' }, { name: 'silent' }, { name: 'down', status: 'failed' as const }]
