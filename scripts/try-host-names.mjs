@@ -1,6 +1,7 @@
 // Type-checks and runs the rows of the first table in docs/host-names.md, with the newest libraries that run on this
 // Node. Each request must come on a new connection, and must fail with ENOTFOUND once the member has removed its tag.
-// The last piece of code in a row is the request. The pieces before it run once. It needs npm.
+// The last piece of code in a row is the request. The pieces before it run once. The script needs npm.
+// It does not try https, so it cannot tell whether a client would use HTTP/2.
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
@@ -111,6 +112,8 @@ const outcome = () => send().catch((error) => error.cause?.code ?? error.code ??
 
 const before: string[] = []
 while (before.length < ${REQUESTS}) before.push(await outcome())
+// An agent with maxSockets only reuses a connection for requests that have had to wait.
+before.push(...(await Promise.all(before.map(outcome))))
 await firstValueFrom(createClient().tags({}, ['role']))
 while (await promisify(lookup)(new URL(url).hostname).catch(() => false)) await pause(20)
 console.log(JSON.stringify({ before, after: await outcome() }))
@@ -138,8 +141,8 @@ async function tryOut() {
     const failure = before.find((outcome) => !outcome.startsWith('connection '))
     if (failure !== undefined) return [`a request failed with ${failure}`]
     const problems = []
-    const reused = REQUESTS - new Set(before).size
-    if (reused > 0) problems.push(`${reused} of ${REQUESTS} requests reused a connection`)
+    const reused = before.length - new Set(before).size
+    if (reused > 0) problems.push(`${reused} of ${before.length} requests reused a connection`)
     if (after !== 'ENOTFOUND') problems.push(`without the tag, a request got "${after}" instead of ENOTFOUND`)
     return problems
   } finally {
