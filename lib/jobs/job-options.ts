@@ -10,13 +10,17 @@ import { warnOfStdioWord } from './mistakes'
 
 /**
  * The options of an {@link AsyncJob}. Relative paths are resolved against the working directory at `new AsyncJob()`.
+ * The `cwd` option does not apply to `state`, `stdout` and `stderr`.
  */
 export interface AsyncJobOptions {
   /** A name to show in the state, of at most 128 bytes. Default: none. */
   name?: string | undefined
   /** A string runs under `/bin/sh -c`. An array runs without a shell, so its arguments are passed on unchanged. */
   command: string | readonly string[]
-  /** The path of the state file. Its folder must exist, and only the handler's user should be able to write there. */
+  /**
+   * The path of the state file. Make it absolute, so that every program finds the same job. Its folder must exist, and
+   * only the handler's user should be able to write there.
+   */
   state: string
   /**
    * A file that the command's output is appended to. With a named pipe, the command blocks after 64 KiB until somebody

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, readdirSync } from 'node:fs'
 import { AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { ended, JobFolder } from '../support/run/job-folder'
 import { buildEntry } from '../support/run/jobs-entry'
@@ -77,6 +77,20 @@ needs('unix').it('keeps what it was given when the caller changes it later, or g
   job.start()
   expect(await ended(job)).toMatchObject({ exitstatus: 0 })
   expect(folder.read('out')).toBe(`1\n${folder.at('there')}\n`)
+})
+
+needs('unix').it('does not apply cwd to a relative state, stdout or stderr', async () => {
+  await using folder = new JobFolder()
+  const cwd = folder.at('app')
+  mkdirSync(cwd)
+  const before = process.cwd()
+  process.chdir(folder.path)
+  const job = folder.job({ command: 'touch work', cwd, state: 'state', stdout: 'out', stderr: 'errors' })
+  process.chdir(before)
+  job.start()
+  await ended(job)
+  expect(readdirSync(folder.path)).toEqual(expect.arrayContaining(['state', 'out', 'errors']))
+  expect(readdirSync(cwd)).toEqual(['work'])
 })
 
 it.each([
