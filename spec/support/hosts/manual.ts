@@ -6,7 +6,7 @@ import type { Host } from './host'
 
 const root = join(__dirname, '../../..')
 
-/** For each piece of the manual that runs on hosts, a text that only this piece contains, on whichever page it is. */
+/** For each piece of the manual that a spec runs, a text that only this piece contains, on whichever page it is. */
 const MARKS = {
   'follow.mjs': '// follow.mjs',
   'first-agent.sh': 'serf agent -bind=127.0.0.1\n',
@@ -15,6 +15,8 @@ const MARKS = {
   'ask.mjs': '// ask.mjs',
   'upcase.mjs': '// upcase.mjs',
   'backup.mjs': '// backup.mjs',
+  'install.mjs': '// install.mjs',
+  'background-steps.sh': './copy one &',
   'peers.mjs': '// peers.mjs',
   'pausable.mjs': '// pausable.mjs',
   'host-names.mjs': 'http://api.role.serf:8080/',
