@@ -1,10 +1,11 @@
 import type * as Rxjs from 'rxjs'
-import { filter, firstValueFrom } from 'rxjs'
+import { filter, firstValueFrom, lastValueFrom } from 'rxjs'
 import type * as Serfx from 'serfx'
-import { createClient, type Client } from 'serfx'
+import { createClient, respond, type Client } from 'serfx'
 import type * as Testing from 'serfx/testing'
 import { TestAgent } from 'serfx/testing'
 import { failureOf } from '../support/observe/failure'
+import { observe } from '../support/observe/recording'
 import { requestBytes, WireConnection } from '../support/wire/wire-connection'
 
 describe.each(['before', 'after'])("jest's fake timers, installed %s the agent starts", (when) => {
@@ -50,6 +51,31 @@ describe.each(['before', 'after'])("jest's fake timers, installed %s the agent s
     // The client reads once more before a deadline can fail a request: in the next turn, which is 1 ms of fake time.
     jest.advanceTimersByTime(10_001)
     await expect(failure).resolves.toHaveProperty('code', 'TIMEOUT')
+  })
+
+  describe('after an answer', () => {
+    function answerWithUptime() {
+      const started = Date.now()
+      return client.stream('query:uptime').pipe(respond(() => String(Date.now() - started)))
+    }
+
+    it('let respond go on with advanceTimersByTimeAsync', async () => {
+      using service = observe(answerWithUptime())
+      await agent.streaming('query:uptime')
+      await expect(agent.query('uptime')).resolves.toMatchObject({ text: '0' })
+      await jest.advanceTimersByTimeAsync(60_000)
+      await expect(agent.query('uptime')).resolves.toMatchObject({ text: '60000' })
+      expect(service.error).toBeUndefined()
+    })
+
+    it('make respond time out with advanceTimersByTime', async () => {
+      const service = lastValueFrom(answerWithUptime())
+      await agent.streaming('query:uptime')
+      await expect(agent.query('uptime')).resolves.toMatchObject({ text: '0' })
+      jest.advanceTimersByTime(60_000)
+      await expect(service).rejects.toHaveProperty('code', 'TIMEOUT')
+      await expect(service).rejects.toThrow(/^respond: /)
+    })
   })
 })
 
