@@ -1,6 +1,7 @@
 import { startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
+import { fromManual, replaced, withPathsOf } from '../support/hosts/manual'
 import { type NginxSettings, startNginx } from '../support/hosts/nginx'
 import { needs } from '../support/run/needs'
 
@@ -66,4 +67,48 @@ it.concurrent('nginx avoids a service that hangs, although its agent is alive', 
   const failures = (await send(hosts.proxy, 'POST', 20)).filter((answer) => answer !== healthy.name)
   // It tries the server again after 10 s, which can pass on a busy machine.
   expect([['504'], ['504', '504']]).toContainEqual(failures)
+})
+
+/** The servers in the file that the program writes. */
+const listedServers = (proxy: Host): string[] | undefined =>
+  proxy
+    .read('/etc/nginx/web.conf')
+    .match(/(?<=server ).*(?=;)/g)
+    ?.sort()
+
+it.concurrent('nginx still reloads while a member has an invalid port', async () => {
+  await using hosts = await startHosts({})
+  const [healthy, odd] = hosts.web as [Host, Host]
+  const setPort = (host: Host, port: string) => host.serf('tags', '-set', `port=${port}`).succeeded()
+  async function expectServers(...servers: string[]): Promise<void> {
+    await eventually(() => expect(listedServers(hosts.proxy)).toEqual(servers))
+    await hosts.proxy.run(['bin/nginx', '-t', '-q']).succeeded()
+  }
+  for (const [valid, invalid] of [
+    ['1', '0'],
+    ['65535', '65536'],
+    ['080', '0x50'], // `Number` accepts this one and the next.
+    ['80', '80\n'],
+    ['8081', '80800'],
+  ] as const) {
+    await setPort(odd, valid)
+    await expectServers(`${healthy.address}:8080`, `${odd.address}:${valid}`)
+    await setPort(odd, invalid)
+    await expectServers(`${healthy.address}:8080`)
+  }
+
+  const moved = replaced(replaced(SERVICE, '8080', '9090'), 'hostname()', "'moved'")
+  await healthy.node(moved).printed('listening')
+  await setPort(healthy, '9090')
+  await eventually(async () => expect(await send(hosts.proxy, 'GET', 2)).toEqual(['moved', 'moved']))
+})
+
+it.concurrent('the program for nginx keeps its file if no member has a valid port', async () => {
+  await using network = await startCluster(2, { config: () => ({ tags: { role: 'web', port: '0' } }) })
+  const proxy = network.host(1)
+  proxy.write('/etc/nginx/web.conf', 'the last list')
+  // The program ends after its first list.
+  const code = replaced(fromManual('nginx.mjs'), '.membership()', '.membership().pipe(first())')
+  await proxy.node(`import { first } from 'rxjs'\n${withPathsOf(proxy, code)}`).succeeded()
+  expect(proxy.read('/etc/nginx/web.conf')).toBe('the last list')
 })
