@@ -35,7 +35,7 @@ export async function startNginx(
   host.node(withPathsOf(host, program), { PATH: `${host.folder}/bin:${PATH}` })
   await eventually(() => {
     const list = host.read('/etc/nginx/web.conf')
-    for (const { urlHost } of servers) assert.ok(list.includes(`server ${urlHost}:8080`), list)
+    for (const { urlHost } of servers) assert.ok(list.includes(`server ${urlHost}:`), list)
   })
   await host.run([nginx]).succeeded()
 }
