@@ -68,7 +68,8 @@ export class AsyncJob {
    * Sends a signal to all processes of the job. If it is still being started, `kill` first waits for that, up to 2.5 s.
    * Returns `failed` if the job is not running, or if this user may not signal it. The state becomes `finished` when
    * the command has ended. If the command is a string or a shell script, its shell gets the signal too. So for a signal
-   * that your program survives, such as SIGHUP, run it directly: with an array as `command`, or with `exec`.
+   * that your program survives, such as SIGHUP, run it directly: with an array as `command`, or with the shell's
+   * `exec`.
    * @param signal Default: `SIGKILL`.
    * @throws TypeError if this system has no signal of that name.
    */

@@ -59,6 +59,13 @@ describe.each(['set -e', 'set +e'])('the background steps of the manual, under %
   })
 })
 
+it("kill('SIGINT') ends the shell of the background steps, but not the steps", async () => {
+  const job = await startSteps(fromManual('background-steps.sh'))
+  expect(job.kill('SIGINT')).toBe('success')
+  expect(await ended(job)).toMatchObject({ status: 'finished', signal: 'SIGINT' })
+  expect([isRunning('one'), isRunning('two')]).toEqual([true, true])
+})
+
 it('a job ends when its command does, even if a step runs on', async () => {
   const job = await startSteps('set -e; ./copy two & ./copy one; wait')
   await endStep('one', 3)
