@@ -96,6 +96,15 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'tags', variant: 0 },
     ],
   },
+  'drain fails the waiting commands after a block has timed out the first connection': {
+    options: { timeout: 2_000, waitOnFirstConnect: true, watchDrops: false },
+    steps: [
+      { name: 'signal', variant: 53, inner: { name: 'drain', variant: 0, at: 'value' } },
+      { name: 'members', variant: 0, pause: 0 },
+      { name: 'block', variant: 55, pause: 20 },
+      { name: 'members', variant: 0, pause: 0 },
+    ],
+  },
 }
 
 it.each(Object.entries(PLANS))('the run passes when %s', async (_, plan) => {

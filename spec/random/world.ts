@@ -65,6 +65,8 @@ export class World {
   wasCutShort = false
   /** Whether it was closed in the callback for `connecting`, which runs inside the `subscribe` that needs the agent. */
   wasClosedInsideSubscribe = false
+  /** Whether an attempt at the first connection has timed out at the end of a block, which needs no fault. */
+  hasBlockedFirstConnection = false
   /** How many ids have been handed out. */
   ids = 0
   private isInsideSubscribe = false
@@ -163,6 +165,9 @@ export class World {
     } else if (status === 'ready') {
       this.connectedAt.push(now())
       this.attempts = 0
+    } else if (status === 'reconnecting' && this.connectedAt.length === 0) {
+      const hasTimedOut = this.client.lastError?.code === 'TIMEOUT'
+      this.hasBlockedFirstConnection = hasTimedOut && this.blocks.anyDuring(now(), now())
     } else if (status === 'closed') {
       this.closedAt = now()
       this.wasClosedInsideSubscribe = this.isInsideSubscribe

@@ -91,7 +91,9 @@ export const ENDING_PROMISES: ManualPromise[] = [
         ok(blocks.unblockedSince(began) < 5_000, 'it has waited for nothing')
     },
     onError(use, world) {
-      const couldBeSent = world.statuses.includes('ready') || world.stayedCalm(use)
+      // A drain does not wait for a first connection that has already failed.
+      const couldConnect = world.stayedCalm(use) && !world.hasBlockedFirstConnection
+      const couldBeSent = world.statuses.includes('ready') || couldConnect
       if (!use.isLate && !world.wasCutShort && couldBeSent && use.call !== 'lookup')
         ok(use.error.code !== 'CLOSED', 'a drain has interrupted it')
     },
