@@ -10,6 +10,8 @@ export interface NginxSettings {
   location?: string
   /** Directives for the `upstream` block that the program writes. */
   upstream?: string
+  /** The port of the servers. Default: 8080. */
+  serverPort?: string
 }
 
 /**
@@ -19,7 +21,7 @@ export interface NginxSettings {
 export async function startNginx(
   host: Host,
   servers: readonly Host[],
-  { location = '', upstream = '' }: NginxSettings = {},
+  { location = '', upstream = '', serverPort = '8080' }: NginxSettings = {},
 ): Promise<void> {
   const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((use) => `${use}_temp_path tmp;`)
   const server = `server { listen 8080; location / { proxy_pass http://web; proxy_connect_timeout 1s; ${location} } }`
@@ -35,7 +37,7 @@ export async function startNginx(
   host.node(withPathsOf(host, program), { PATH: `${host.folder}/bin:${PATH}` })
   await eventually(() => {
     const list = host.read('/etc/nginx/web.conf')
-    for (const { urlHost } of servers) assert.ok(list.includes(`server ${urlHost}:`), list)
+    for (const { urlHost } of servers) assert.ok(list.includes(`server ${urlHost}:${serverPort};`), list)
   })
   await host.run([nginx]).succeeded()
 }
