@@ -27,6 +27,8 @@ const MARKS = {
   'serf.js': '// serf.js',
   'members.html': 'new EventSource(',
   'express.mjs': "from 'express'",
+  'fastify.mjs': "from 'fastify'",
+  'progress.mjs': '.queryProgress(',
   'graceful-shutdown.mjs': '// graceful-shutdown.mjs',
   'wait-for-members.mjs': '// wait-for-members.mjs',
   'retry-join.mjs': '// retry-join.mjs',
@@ -37,6 +39,7 @@ const MARKS = {
   'nginx.mjs': '/etc/nginx/web.conf',
   'owner.mjs': "'daily mail'",
   'every-node.mjs': '// every-node.mjs',
+  'check-backups.sh': 'every-node.mjs check',
   'rolling-restart.mjs': '// rolling-restart.mjs',
   'announce.mjs': '// announce.mjs',
   'rotate-key.mjs': '// rotate-key.mjs',
@@ -84,3 +87,13 @@ export function replaced(code: string, piece: string, replacement: string): stri
 
 /** Takes the pause after each node out of rolling-restart.mjs. */
 export const withoutPause = (code: string): string => replaced(code, 'pause = 15_000', 'pause = 0')
+
+/** Pastes programs into one file, as a reader would: with each import once, and only the first client. */
+export function pastedTogether(first: string, ...others: string[]): string {
+  const code = [first, ...others.map((other) => other.replace(/^const client = .*\n/m, ''))].join('\n')
+  const pattern = /^import \{ (.*) \} from (.*)\n/gm
+  const imports = [...code.matchAll(pattern)].flatMap(([, names = '', module = '']) =>
+    names.split(', ').map((name) => `import { ${name} } from ${module}\n`),
+  )
+  return [...new Set(imports), code.replace(pattern, '')].join('')
+}
