@@ -227,6 +227,15 @@ it.concurrent(
     const [recent] = await send('check', secondsFromNow(-600))
     const [tooOld] = await send('check', secondsFromNow(1))
     expect({ recent, tooOld }).toEqual({ recent: 0, tooOld: 1 })
+    const checkLine = replaced(
+      /^.* check .*$/m.exec(fromManual('check-backups.sh'))?.[0] ?? '',
+      'check 5',
+      'check 2',
+    )
+    await here.run(['sh', '-c', checkLine], { started: secondsFromNow(-600) }).succeeded()
+    const otherShell = here.run(['sh', '-c', checkLine])
+    expect(await otherShell.ended()).not.toBe(0)
+    expect(otherShell.stderr).toContain('started')
     there.write('backup', '#!/bin/sh\nexit 3\n')
     await send('restart')
     const failed = await checkWhenFinished()

@@ -110,6 +110,30 @@ it.concurrent('a rolling restart stops at a service that never listens', async (
   expect(network.hosts.map(restartsOf).sort()).toEqual([0, 1])
 })
 
+const SERF = quote(process.env['SERF_BIN'] ?? 'serf')
+
+it.concurrent('a rolling restart stops at a release that answers, but never sets its role', async () => {
+  await using network = await startWebHosts(2)
+  // The handler answers once the program's agent knows that the role is gone. That replaces the pause.
+  for (const host of network.hosts)
+    setSystemctl(
+      host,
+      `${NOTE_RESTART}; ${SERF} tags -delete role; until [ -e ../known ]; do sleep 0.2; done`,
+    )
+  const here = network.host(1)
+  const program = roll(here, 2)
+  await eventually(async () =>
+    expect(await here.serf('members', '-tag=role=web').succeeded()).toHaveLength(1),
+  )
+  here.write('../known', '')
+  expect(await program.ended()).toBe(1)
+  expect(network.hosts.map(restartsOf).sort()).toEqual([0, 1])
+  const name = String(network.hosts.find(restartsOf)?.name)
+  expect(program.stdout + program.stderr).toBe(
+    `${name} is restarting\nstopped: ${name} is down or lacks its role\n`,
+  )
+})
+
 it.concurrent('a rolling restart reaches every node although 5 % of all packets are lost', async () => {
   await using network = await startWebHosts(10)
   await network.losePackets(5)
@@ -155,9 +179,12 @@ it.concurrent(
     expect(failed?.read('/var/log/restart.log')).toBe('Job for api.service failed.\n')
     expect(failing.lines).toEqual([`${String(failed?.name)} is restarting`])
 
-    const nobody = roll(here, 2, (code) => replaced(code, "role: 'web'", "role: 'wbe'"))
-    expect(await nobody.ended()).toBe(1)
-    expect(nobody.stderr).toContain('0 alive')
+    const edit = (code: string) => replaced(code, "tags = { role: 'web' }", "tags = { role: 'wbe' }")
+    for (const expected of ['2', '', ' ']) {
+      const nobody = runFromManual(here, 'rolling-restart.mjs', [expected], { edit })
+      expect(await nobody.ended()).toBe(1)
+      expect(nobody.stderr).toContain('0 alive')
+    }
   },
 )
 
