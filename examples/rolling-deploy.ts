@@ -9,17 +9,22 @@
 //
 // All members of a wave deploy at the same time, so no wave may contain all nodes of a service. There is no pause
 // between the waves. So before the handler answers `ok`, it must wait until its service accepts requests, and then 15 s
-// more, until the load balancers use the node again. --timeout has to cover that too.
+// more, until the load balancers use the node again. --timeout has to cover that too. Two runs at once take more nodes
+// down, and neither notices.
 //
 // A member that is in two waves is deployed twice, so use one tag for all waves. With --members, nothing begins unless
 // that many members are alive. Without it, nobody notices if the agent is alone, or has forgotten a failed member in a
 // restart.
+//
+// At the end, the program names the members that were alive at the start, but were in no wave. They may have left or
+// lost their tag. The status is still 0, because some members, such as a database, belong in no wave.
 import { parseArgs } from 'node:util'
 import { connect, type Connection } from 'serfx'
 import { concat, ignoreElements, type Observable, tap } from 'rxjs'
 import { showProgress } from './rolling-deploy/show-progress'
 import { deployTo, type Wave } from './rolling-deploy/wave'
 import { printError } from './terminal/print-error'
+import { printable } from './terminal/printable'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -36,27 +41,46 @@ function waveOf(text: string): Wave {
   return { tag, value }
 }
 
-const [version] = positionals
+const [version, extra] = positionals
 const waves = values.wave.map(waveOf)
 if (version === undefined || waves.length === 0)
   throw new Error('usage: rolling-deploy.ts VERSION --wave TAG=VALUE ...')
+if (extra !== undefined) throw new Error(`unexpected argument ${extra}: put --wave before each TAG=VALUE`)
+if (values.members.trim() === '') throw new Error('--members is empty: pass the number of members')
 const deployment = { version, timeout: Number(values.timeout) }
+
+let aliveAtStart: string[] = []
+const deployed = new Set<string>()
 
 const checkMembers = ({ membersFiltered }: Connection): Observable<never> =>
   membersFiltered({ status: 'alive' }).pipe(
-    tap(({ length }) => {
-      if (!(length >= Number(values.members)))
-        throw new Error(`only ${length} of ${values.members} members are alive`)
+    tap((alive) => {
+      if (!(alive.length >= Number(values.members)))
+        throw new Error(`only ${alive.length} of ${values.members} members are alive`)
+      aliveAtStart = alive.map(({ name }) => name)
     }),
     ignoreElements(),
   )
+
+function printSkipped(): void {
+  const skipped = aliveAtStart.filter((name) => !deployed.has(name))
+  if (skipped.length === 0) return
+  const names = skipped.sort().map(printable).join(', ')
+  console.log(`not deployed to ${skipped.length} of ${aliveAtStart.length} members: ${names}`)
+}
 
 // `concat` begins a wave when the one before has completed, and an error ends the deployment.
 connect((connection) =>
   concat(checkMembers(connection), ...waves.map((wave) => deployTo(connection, wave, deployment))),
 ).subscribe({
-  next: (progress) => process.stdout.write(showProgress(progress, process.stdout.isTTY)),
-  complete: () => console.log(`${version} is deployed`),
+  next: (progress) => {
+    for (const name of progress.changes?.finished ?? []) deployed.add(name)
+    process.stdout.write(showProgress(progress, process.stdout.isTTY))
+  },
+  complete: () => {
+    printSkipped()
+    console.log(`${version} is deployed`)
+  },
   error: (error: unknown) => {
     if (process.stdout.isTTY) console.log()
     printError(error)

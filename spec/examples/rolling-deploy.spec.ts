@@ -1,8 +1,12 @@
 import '../support/run/built'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createClient, ofQuery, respond } from 'serfx'
+import { runHandler, TestAgent } from 'serfx/testing'
 import { showProgress } from '../../examples/rolling-deploy/show-progress'
 import { type Agent, agentKinds, serfAgent, stopAll } from '../support/agents/agents'
+import { replaced } from '../support/hosts/manual'
+import { folder } from '../support/run/manual-program'
 import { needs } from '../support/run/needs'
 import { Program } from '../support/run/program'
 import { SerfAgent } from '../support/agents/serf-agent'
@@ -60,6 +64,7 @@ describe('rolling-deploy.ts', () => {
     expect(program.stdout).not.toContain('\x1b')
     expect(lines.slice(0, 1)).toEqual(['stage=canary 0/1: begins'])
     expect(lines.at(-1)).toBe('v2 is deployed')
+    expect(program.stdout).not.toContain('not deployed')
     const begun = lines.indexOf('role=web 0/2: begins')
     expect(lines.findIndex((line) => line === 'stage=canary 1/1: canary is done')).toBeLessThan(begun)
     expect(
@@ -96,7 +101,10 @@ describe('rolling-deploy.ts', () => {
     using asked = await deployer(canary, ok)
     using notAsked = await deployer(first, ok)
     await using exact = Program.example('rolling-deploy.ts', ['v5', '--wave', 'role=w.b'], { agent: first })
-    await exact.succeeded()
+    expect((await exact.succeeded()).slice(-2)).toEqual([
+      'not deployed to 2 of 3 members: web-1, web-2',
+      'v5 is deployed',
+    ])
     expect([asked.versions, notAsked.versions]).toEqual([['v5'], []])
     await using nobody = Program.example('rolling-deploy.ts', ['v5', '--wave', 'role=we'], { agent: first })
     expect(await nobody.ended()).toBe(1)
@@ -107,6 +115,42 @@ describe('rolling-deploy.ts', () => {
     await using program = Program.example('rolling-deploy.ts', args, { agent: first })
     expect(await program.ended()).toBe(1)
     expect(program.stderr).toMatch(/^.*(usage|TAG=VALUE).*\n$/)
+  })
+
+  it.each([
+    [['role=web'], 'unexpected argument role=web'],
+    [['--members', ''], '--members is empty'],
+    [['--members= '], '--members is empty'],
+  ])('deploys nothing with %j', async (more, message) => {
+    using asked = await deployer(canary, ok)
+    await using program = Program.example('rolling-deploy.ts', ['v1', '--wave', 'stage=canary', ...more], {
+      agent: first,
+    })
+    expect(await program.ended()).toBe(1)
+    expect(program.stderr).toContain(message)
+    expect(asked.versions).toEqual([])
+  })
+
+  it('names the members that leave or lose their tag during an earlier wave', async () => {
+    const members = ['gone', 'leaving', 'staying', 'untagged\x1b'].map((name) => ({
+      name,
+      tags: { role: 'web' },
+    }))
+    await using agent = await TestAgent.start({ tags: { stage: 'canary' }, members })
+    agent.leave('gone')
+    agent.onQuery('deploy', ({ node }) => {
+      if (node === agent.name) {
+        agent.leave('leaving')
+        agent.update('untagged\x1b', {})
+      }
+      return 'ok'
+    })
+    const options = { agent: { host: agent.host, port: agent.port, authKey: undefined } }
+    await using program = Program.example('rolling-deploy.ts', ['v2', ...waves], options)
+    expect((await program.succeeded()).slice(-2)).toEqual([
+      'not deployed to 2 of 4 members: leaving, untagged\uFFFD',
+      'v2 is deployed',
+    ])
   })
 
   it('does not begin a wave with a member that has failed', async () => {
@@ -149,4 +193,20 @@ needs('unix').it('deploy-handler.mjs deploys on a node, and refuses what is no v
   await using refused = Program.example('rolling-deploy.ts', ['$(id)', '--wave', 'role=web'], { agent })
   expect(await refused.ended()).toBe(1)
   expect(refused.stderr).toBe('web-1 failed: not a version: $(id)\n')
+})
+
+needs('unix').it.each([
+  ['asks a question', `'sh', ['-c', 'echo overwrite? >&2; read answer']`, /Command failed.*\noverwrite\?/],
+  ['needs options', `'sh', ['-c', 'test "$PWD" = /'], { cwd: '/' }`, /^ok$/],
+  ['is missing', `'./no-such-program'`, /ENOENT/],
+])('deploy-handler.mjs answers if the installation %s', async (_, args, answer) => {
+  const example = readFileSync(join(__dirname, '../../examples/deploy-handler.mjs'), 'utf8')
+  const code = replaced(example, "'echo', ['Replace this line by your installation of', version]", args)
+  writeFileSync(join(folder, 'deploy.mjs'), code)
+  const result = await runHandler(
+    'node deploy.mjs',
+    { type: 'query', name: 'deploy', payload: 'v2' },
+    { cwd: folder },
+  )
+  expect(result.answer?.text).toMatch(answer)
 })
