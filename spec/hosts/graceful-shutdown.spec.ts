@@ -1,7 +1,7 @@
 import { serfMembers, startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Family, Host } from '../support/hosts/host'
-import { fromManual, replaced } from '../support/hosts/manual'
+import { fromManual, pastedTogether, replaced } from '../support/hosts/manual'
 import { needs } from '../support/run/needs'
 
 const { it } = needs('linux')
@@ -102,3 +102,30 @@ it.concurrent('a request that is under way when the server closes can still send
   expect(await request.succeeded()).toEqual(['200'])
   await service.succeeded()
 })
+
+it.concurrent(
+  'with pausable.mjs and peers.mjs pasted in, it pauses, resumes and leaves no tags',
+  async () => {
+    await using network = await startCluster(1, { config: () => ({ tags: {} }) })
+    const host = network.host(1)
+    const hasTags = (tags: object) =>
+      eventually(async () => expect((await serfMembers(host))[0]?.tags).toEqual(tags))
+    const withoutKeepTags = (code: string) => code.replace(/^client\.keepTags.*\n/m, '')
+    const graceful = replaced(fromManual('graceful-shutdown.mjs'), 'timer(10_000)', 'timer(0)')
+    const service = host.node(
+      pastedTogether(
+        replaced(graceful, "{ role: 'web', port }", "unlessPaused({ role: 'web', port })"),
+        withoutKeepTags(fromManual('pausable.mjs')),
+        withoutKeepTags(fromManual('peers.mjs')),
+      ),
+    )
+    await service.printed(`peers: http://${host.address}:8080/`)
+    await host.serf('tags', '-set', 'maintenance=yes').succeeded()
+    await hasTags({ maintenance: 'yes' })
+    await host.serf('tags', '-delete', 'maintenance').succeeded()
+    await hasTags({ role: 'web', port: '8080' })
+    service.signal('SIGTERM')
+    await service.succeeded()
+    await hasTags({})
+  },
+)

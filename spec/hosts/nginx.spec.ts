@@ -1,3 +1,4 @@
+import { PATH } from '../support/hosts/child'
 import { startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
@@ -111,4 +112,27 @@ it.concurrent('the program for nginx keeps its file if no member has a valid por
   const code = replaced(fromManual('nginx.mjs'), '.membership()', '.membership().pipe(first())')
   await proxy.node(`import { first } from 'rxjs'\n${withPathsOf(proxy, code)}`).succeeded()
   expect(proxy.read('/etc/nginx/web.conf')).toBe('the last list')
+})
+
+it.concurrent('the program for nginx reloads for a new port, but not for another tag', async () => {
+  await using network = await startCluster(2, { config: () => ({ tags: { role: 'web', port: '8080' } }) })
+  const proxy = network.host(1)
+  proxy.write('/etc/nginx/.keep', '')
+  proxy.write('bin/nginx', '#!/bin/sh\ncat etc/nginx/web.conf >>loaded\n')
+  // It prints each load that it sees, and does not merge that change with the next one.
+  const print = `tap((members) => console.log('load', members.get('${proxy.name}').tags.load))`
+  const code = replaced(
+    replaced(fromManual('nginx.mjs'), 'settle(500, 5_000)', 'settle(0)'),
+    '.membership()',
+    `.membership().pipe(${print})`,
+  )
+  const program = proxy.node(`import { tap } from 'rxjs'\n${withPathsOf(proxy, code)}`, {
+    PATH: `${proxy.folder}/bin:${PATH}`,
+  })
+  await eventually(() => expect(proxy.read('loaded')).toContain(':8080'))
+  await proxy.serf('tags', '-set', 'load=1').succeeded()
+  await program.printed('load 1')
+  await proxy.serf('tags', '-set', 'port=9090').succeeded()
+  await eventually(() => expect(proxy.read('loaded')).toContain(':9090'))
+  expect(proxy.read('loaded').match(/upstream/g)).toHaveLength(2)
 })
