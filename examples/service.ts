@@ -4,11 +4,11 @@
 //   serf query tasks
 //
 // Start it beside each agent with the same tasks. Then stop one (Ctrl-C), and the others take over its tasks. The
-// query shows which node has which task.
+// query shows which node has which task. The nodes find each other by the tag `worker=yes`.
 //
 // This is not a lock. A node gives up its tasks while its agent is down, but an agent that is alone or cut off takes
 // them all, and for some seconds after a change two nodes may have the same task. After a crash the tag stays, and
-// nobody takes over, unless the systemd unit has `ExecStopPost=serf tags -delete role`.
+// nobody takes over, unless the systemd unit has `ExecStopPost=serf tags -delete worker`.
 //
 // It streams the query `tasks`, so the agent must have no script that gets it, such as one for all events: see
 // "Scripts and streams" in docs/streams.md.

@@ -16,7 +16,7 @@ import { type Client, filterMembers, ofQuery, ownerOf, respond, settle } from 's
 import { printUnanswered } from '../terminal/print-unanswered'
 
 export interface ServiceOptions {
-  /** The tag `role` of the nodes that share the tasks. */
+  /** Names the tag of the nodes that share the tasks: with `worker`, they have `worker=yes`. */
   role: string
   tasks: readonly string[]
   /** Emits when the service must stop. */
@@ -26,22 +26,22 @@ export interface ServiceOptions {
 }
 
 /**
- * Sets the tag `role` of the agent's node, emits the tasks of this node each time they change, and answers the query
+ * Sets the service's tag on the agent's node, emits the tasks of this node each time they change, and answers the query
  * `tasks` with them. When `stop$` emits, it removes the tag, so that the other nodes take over, sends the last answers,
  * and completes.
  */
 export function runService(client: Client, options: ServiceOptions): Observable<readonly string[]> {
   const { role, tasks, stop$, debounce = 500 } = options
+  // Not the tag `role`, because the node may already have one that load balancers rely on.
+  const tags = { [role]: 'yes' }
 
   // `keepTags` removes the tag when `stop$` emits. Then `drain` sends the last answers, and completes all streams.
-  const registration$ = concat(client.keepTags({ role }, { until: stop$ }), client.drain()).pipe(
-    ignoreElements(),
-  )
+  const registration$ = concat(client.keepTags(tags, { until: stop$ }), client.drain()).pipe(ignoreElements())
 
   // Waits until the nodes have not changed for `debounce`, but not longer than ten times that.
   const nodes$ = client
     .membership()
-    .pipe(filterMembers({ status: 'alive', tags: { role } }), settle(debounce, 10 * debounce))
+    .pipe(filterMembers({ status: 'alive', tags }), settle(debounce, 10 * debounce))
 
   // While the agent is down, the other nodes take over, so this one has no tasks. The agent can come back under another
   // name, for example in a new pod.

@@ -30,8 +30,8 @@ describe('service.ts', () => {
       })
 
     await owns('one')
-    expect(await tagsOf(other)).toEqual({ role: 'worker' })
-    agent.join({ name: 'two', tags: { role: 'worker' } })
+    expect(await tagsOf(other)).toEqual({ worker: 'yes' })
+    agent.join({ name: 'two', tags: { worker: 'yes' } })
     agent.join({ name: 'three', tags: { role: 'database' } })
     await owns('one', 'two')
     await agent.streaming('query:tasks')

@@ -3,8 +3,9 @@ import type { Child } from '../support/hosts/child'
 import { serfMembers, startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { compileExample } from '../support/hosts/example'
+import { saveExpressService } from '../support/hosts/express'
 import type { Host } from '../support/hosts/host'
-import { fromManual, replaced } from '../support/hosts/manual'
+import { fromManual } from '../support/hosts/manual'
 import { needs } from '../support/run/needs'
 
 const { it, describe } = needs('linux')
@@ -36,14 +37,15 @@ it.concurrent(
   },
 )
 
-it.concurrent('as a worker, service.ts removes its tag, and ends by itself', async () => {
-  await using network = await startCluster(1, { config: () => ({ tags: {} }) })
+it.concurrent('as a worker, service.ts removes only its own tag, and ends by itself', async () => {
+  await using network = await startCluster(1)
   const host = network.host(1)
   const service = runAsWorker(host, compileExample(host, 'service.ts'), 'mails')
   await service.printed('tasks of this node: mails')
+  expect(await tagsOf(host)).toEqual({ role: 'web', worker: 'yes' })
   service.signal('SIGINT')
   expect((await service.succeeded()).at(-1)).toBe('stopped')
-  expect(await tagsOf(host)).toEqual({})
+  expect(await tagsOf(host)).toEqual({ role: 'web' })
 })
 
 /** Answers the query `slow` once the client drains. */
@@ -56,13 +58,6 @@ const SLOW_QUERY = `
   }
   client.stream('query:slow').pipe(respond(answer)).subscribe()
   client.self().subscribe(() => console.log('ready'))`
-
-/** What the manual's program needs of Express, which only scripts/try-web-services.mjs installs. */
-const EXPRESS = `
-  import { createServer } from 'node:http'
-  const routes = {}
-  const server = createServer((request, response) => routes[request.url](request, response))
-  export default () => ({ get: (path, route) => (routes[path] = route), listen: (...args) => server.listen(...args) })`
 
 /** Answers the request `/slow` once the server has stopped listening, and after it has sent an event. */
 const SLOW_REQUEST = `
@@ -77,13 +72,7 @@ const SLOW_REQUEST = `
 const saveDraining = (host: Host, more = ''): string =>
   host.write('main.mjs', `${fromManual('drain.mjs')}${SLOW_QUERY}\n${more}`)
 
-function saveExpress(host: Host, more = ''): string {
-  host.write('package.json', '{ "type": "module" }')
-  host.write('serf.js', fromManual('serf.js'))
-  host.write('express.js', EXPRESS)
-  const main = replaced(fromManual('express.mjs'), "'express'", "'./express.js'")
-  return host.write('main.mjs', `${main}${SLOW_REQUEST}\n${more}`)
-}
+const saveExpress = (host: Host, more = ''): string => saveExpressService(host, `${SLOW_REQUEST}\n${more}`)
 
 describe.each(['SIGINT', 'SIGTERM'] as const)('as a worker that gets %s,', (signal) => {
   it.concurrent('the short form with drain answers its last query, and ends by itself', async () => {
