@@ -6,7 +6,7 @@
 import { connect } from 'serfx'
 import { printError } from './terminal/print-error'
 
-const [name = 'deploy', payload = ''] = process.argv.slice(2)
+const [name = 'hello', payload = ''] = process.argv.slice(2)
 
 // Without `coalesce: false`, agents may wait for 3 s, and deliver only the last event of each name.
 connect(({ event }) => event(name, payload, { coalesce: false })).subscribe({

@@ -1,47 +1,17 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { filter, firstValueFrom } from 'rxjs'
 import { TestAgent } from 'serfx/testing'
 import { SerfAgent } from '../support/agents/serf-agent'
-import { replaced } from '../support/hosts/manual'
+import { fromManual, replaced } from '../support/hosts/manual'
+import { observe } from '../support/observe/recording'
+import { folder, save, start } from '../support/run/manual-program'
 import { needs } from '../support/run/needs'
-import { copyPackages, packedFolder } from '../support/run/packed'
-import { withoutSerf } from '../support/run/processes'
-import { snippets } from '../support/run/snippets'
+import { copyPackages } from '../support/run/packed'
 import { until } from '../support/time/until'
 
 const root = join(__dirname, '../..')
-const folder = mkdtempSync(join(packedFolder(), 'manual-'))
 copyPackages(folder, ['zod'])
-
-/** Saves the program of the manual that has this name in a comment. */
-function save(name: string, edit = (code: string) => code): string {
-  const program = snippets(root).find(({ code }) => code.includes(`// ${name}\n`))
-  if (!program) throw new Error(`the manual has no program ${name}`)
-  writeFileSync(join(folder, name), edit(program.code), { mode: 0o755 })
-  return name
-}
-
-function start(agent: TestAgent | SerfAgent, ...words: string[]) {
-  const env = { ...withoutSerf(process.env), SERF_RPC_ADDR: `${agent.host}:${agent.port}` }
-  const child = spawn(process.execPath, words, { cwd: folder, env })
-  const output = { stdout: '', stderr: '' }
-  child.stdout.on('data', (text) => (output.stdout += String(text)))
-  child.stderr.on('data', (text) => (output.stderr += String(text)))
-  const ended = once(child, 'close').then(([status]) => ({ status: status as number | null, ...output }))
-  return {
-    child,
-    output,
-    ended,
-    printed: (text: string) => until(`it prints ${text}`, () => output.stdout.includes(text)),
-    async [Symbol.asyncDispose]() {
-      child.kill('SIGKILL')
-      await ended
-    },
-  }
-}
 
 async function deploy(agent: TestAgent, ...payloads: string[]): Promise<void> {
   await agent.streaming('user:deploy')
@@ -244,4 +214,17 @@ needs('unix').it('failed.mjs gives up on a frozen agent after 5 s, and prints CR
   const { status, stdout, stderr } = await check.ended
   expect(stdout).toMatch(/^CRITICAL: .* within 5000 ms/)
   expect([status, stderr]).toEqual([2, ''])
+})
+
+it('the programs that show events and progress only deploy if the reader types that', async () => {
+  await using agent = await TestAgent.start()
+  using sent = observe(agent.requests$.pipe(filter(({ command }) => ['event', 'query'].includes(command))))
+  await start(agent, '--input-type=module', '--eval', fromManual('progress.mjs')).ended
+  await start(agent, save('send.mjs')).ended
+  await start(agent, 'send.mjs', 'deploy', 'v1').ended
+  expect(sent.values.map(({ body }) => body)).toMatchObject([
+    { Name: 'load' },
+    { Name: 'hello' },
+    { Name: 'deploy', Payload: Buffer.from('v1'), Coalesce: false },
+  ])
 })

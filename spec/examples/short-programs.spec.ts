@@ -40,6 +40,14 @@ describe('the short programs', () => {
     expect(await events.find('the event')).toMatchObject({ text: 'v1.2.3', coalesce: false })
   })
 
+  it.each(['user-event.ts', 'tracing.ts'])('without arguments, %s sends a harmless event', async (file) => {
+    using connection = await opened(agent)
+    using events = await listening(connection, connection.stream('user'))
+    await using program = Program.example(file, [], { agent })
+    await program.succeeded()
+    expect(await events.reaches(1)).toMatchObject([{ name: 'hello' }])
+  })
+
   it('query.ts prints who has received the query and who answers, without control characters', async () => {
     using connection = await opened(other)
     using queries = await listening(connection, connection.stream('query:greet'))
