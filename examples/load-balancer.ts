@@ -7,7 +7,8 @@
 // The port of a server is the member's tag `port`, or else --port. `haproxy -c` checks each configuration before it
 // replaces the old one, so haproxy must be installed. --reload is split at spaces and run without a shell. While no
 // web server is known, or while the agent is down, the file stays as it is. After a restart of the agent, the servers
-// stay for --grace. A server that dies loses the requests that it has already accepted.
+// stay for --grace, but only if this program keeps running. A server that dies loses the requests that it has already
+// accepted.
 // A program in Node can reach the servers without a load balancer: see http-by-name.ts.
 import { parseArgs } from 'node:util'
 import { createClient, filterMembers, type Member, settle } from 'serfx'
@@ -37,7 +38,8 @@ const [command, ...args] = values.reload.split(' ').filter((word) => word !== ''
 
 /** How often a write or a reload that has failed is repeated, in ms. */
 const RETRY_INTERVAL = 60_000
-let mustReload = false
+// True at the start, because an earlier run may have written the file, and then failed to reload.
+let mustReload = true
 
 async function apply(members: ReadonlyMap<string, Member>): Promise<string> {
   const servers = serversOf(members, port)

@@ -80,6 +80,24 @@ describe('load-balancer.ts', () => {
     expect(readdirSync(folder).sort()).toEqual(['haproxy.cfg', 'reloaded.cfg'])
   })
 
+  it('makes up for a failed reload when it is started again, and reloads only once', async () => {
+    const env = { RELOADS: join(folder, 'reloads') }
+    await using agent = await web('web-1', 8001)
+    const args = ['--config', join(folder, 'haproxy.cfg'), '--debounce', '50', '--reload']
+    {
+      await using failing = Program.example('load-balancer.ts', [...args, 'node -e process.exit(1)'], {
+        agent,
+      })
+      await failing.printed('not applied')
+    }
+    const reload = "node -e fs.appendFileSync(process.env.RELOADS,'reload;')"
+    await using program = Program.example('load-balancer.ts', [...args, reload], { agent, env })
+    await program.printed('1 web servers')
+    await serf(agent, 'tags', '-set', 'load=1')
+    await program.printed('nothing has changed')
+    expect(readFileSync(env.RELOADS, 'utf8')).toBe('reload;')
+  })
+
   it('keeps the old file when HAProxy does not accept the new one', async () => {
     const config = join(folder, 'haproxy.cfg')
     writeFileSync(config, 'old')
