@@ -1,4 +1,5 @@
-// Receives the event `deploy` through one of several agents. If that agent dies, the client connects to the next one.
+// Receives the event `deploy` through one of several agents. If that agent dies or freezes, the client connects to the
+// next one.
 //
 //   npx tsx examples/failover.ts 10.0.0.1:7373 10.0.0.2:7373 10.0.0.3:7373
 //
@@ -14,6 +15,8 @@ import { printable } from './terminal/printable'
 const addresses = process.argv.slice(2)
 const { gaps$, stats, status$, stream } = createClient({
   addresses: addresses.length > 0 ? addresses : undefined,
+  // The connection to a frozen agent stays open, so only a heartbeat notices that nothing arrives.
+  heartbeat: 5_000,
   // Each attempt tries every address, so the delay between attempts can be short.
   reconnect: { initialDelay: 50, maxDelay: 1_000 },
 })

@@ -1,3 +1,4 @@
+import { needs } from '../support/run/needs'
 import { Program } from '../support/run/program'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { startCluster } from '../support/agents/cluster'
@@ -31,6 +32,24 @@ describe('failover.ts', () => {
     } finally {
       await Promise.allSettled(agents.map((agent) => agent.stop()))
     }
+  })
+
+  needs('unix').it('goes on with the next address if its agent freezes', async () => {
+    await using frozen = await SerfAgent.start({ name: 'frozen' })
+    await using healthy = await SerfAgent.start({ name: 'healthy' })
+    await using program = Program.example(
+      'failover.ts',
+      [frozen, healthy].map(({ host, port }) => `${host}:${port}`),
+    )
+    await program.printed('connected to frozen')
+    // After this event, no command waits for a reply, which would reveal the frozen agent too.
+    await serf(frozen, 'event', '-coalesce=false', 'deploy', 'v1')
+    await program.printed('event deploy: v1')
+    await frozen.freeze()
+    await program.printed('connected to healthy', 60_000)
+    await serf(healthy, 'event', '-coalesce=false', 'deploy', 'v2')
+    await program.printed('event deploy: v2')
+    expect(program.stderr).toBe('')
   })
 
   it('ends with the reason when no agent was ever there', async () => {
