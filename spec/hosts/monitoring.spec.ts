@@ -103,14 +103,14 @@ it.concurrent('a healthy cluster is OK, until an agent is stopped', async () => 
 })
 
 it.concurrent.each<Family>([4, 6])(
-  'the file for Prometheus keeps a failed member, but not one that has left, with IPv%i',
+  'the file for Prometheus keeps a failed member until its address is reused, and drops one that has left, with IPv%i',
   async (family) => {
     await using network = await startCluster(3, { family })
     const [here, failing, leaving] = [network.host(1), network.host(2), network.host(3)]
     const file = '/etc/prometheus/serf.json'
     here.write(file, '[]')
     here.node(withPathsOf(here, fromManual('prometheus-targets.mjs')))
-    const expectTargets = (hosts: Host[]) =>
+    const expectTargets = (hosts: Pick<Host, 'name' | 'urlHost'>[]) =>
       eventually(() => {
         const groups = hosts.map(({ name, urlHost }) => ({
           targets: [`${urlHost}:9100`],
@@ -125,5 +125,9 @@ it.concurrent.each<Family>([4, 6])(
     await follow.printed(`${failing.name} failed`)
     await leaving.serf('leave').ended()
     await expectTargets([here, failing])
+
+    await failing.powerOn()
+    await startAgent(network, failing, { node_name: 'successor' })
+    await expectTargets([here, { name: 'successor', urlHost: failing.urlHost }])
   },
 )
