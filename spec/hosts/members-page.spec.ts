@@ -1,5 +1,5 @@
 import { startCluster } from '../support/hosts/cluster'
-import { SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { fromManual } from '../support/hosts/manual'
 import { startNginx } from '../support/hosts/nginx'
 import { needs } from '../support/run/needs'
@@ -29,4 +29,17 @@ needs('linux').it('behind nginx, the page of members gets the members, and then 
   expect(page.lines[0]).toBe('no-cache, no-transform')
   await web.serf('tags', '-set', 'version=build-2').succeeded()
   await page.printed('build-2')
+})
+
+needs('linux').it('without the RPC auth key, serf.js logs the reason, and does not send it', async () => {
+  await using network = await startCluster(1)
+  const web = network.host(1)
+  web.write('serf.mjs', fromManual('serf.js'))
+  const service = web.node(SERVICE, { SERF_RPC_AUTH: '' })
+  await service.printed('listening')
+  const page = web.run(['curl', '-s', 'http://127.0.0.1:8080/members'])
+  expect(await page.ended()).not.toBe(0)
+  expect(page.stdout).toBe('')
+  await eventually(() => expect(service.stderr).toMatch(/^.*SERF_RPC_AUTH.*\n$/))
+  expect(service.status).toBeUndefined()
 })
