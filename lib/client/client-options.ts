@@ -47,8 +47,9 @@ export interface ClientOptions extends ConnectionOptions {
   /**
    * Milliseconds of silence after which the client sends a small command to check the connection. If nothing arrives
    * for as long again, the connection counts as lost. An agent answers in order, so choose more than your slowest
-   * command takes. Default: 0, which turns the heartbeat off. The client then only notices a dead connection while a
-   * command is waiting for its reply, after 7 to 14 s.
+   * command takes. Default: 0, which turns the heartbeat off. The client then notices a dead connection after 7 to 14 s
+   * while a command waits for its reply, or through TCP keep-alive if it sends nothing, usually after 15 s. Otherwise
+   * it takes about 16 minutes.
    */
   heartbeat?: number | undefined
   /**
