@@ -49,7 +49,7 @@ export const STREAM_PROMISES: ManualPromise[] = [
     },
   },
   {
-    says: 'You only get events that happen after you have subscribed.',
+    says: 'You usually only get events that happen after you have subscribed.',
     atEnd({ blocks, firedAt, uses }) {
       for (const use of only('listen', uses))
         for (const text of textsOf(use))
