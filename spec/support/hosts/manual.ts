@@ -48,6 +48,8 @@ const MARKS = {
   'restart-handler.json': '"query:restart=',
   'web-servers.mjs': '// web-servers.mjs',
   'web-servers.json': '/web-servers.mjs"',
+  'start.sh': '# start.sh',
+  'restart.spec.ts': 'agent.restart({ alone: true })',
   'serf.json': '"keyring_file":',
 }
 
