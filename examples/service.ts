@@ -8,7 +8,8 @@
 //
 // This is not a lock. A node gives up its tasks while its agent is down, but an agent that is alone or cut off takes
 // them all, and for some seconds after a change two nodes may have the same task. After a crash the tag stays, and
-// nobody takes over, unless the systemd unit has `ExecStopPost=serf tags -delete worker`.
+// nobody takes over, unless the systemd unit has `ExecStopPost=-timeout 5 serf tags -delete worker`: see
+// "A unit for your program" in docs/production.md.
 //
 // It streams the query `tasks`, so the agent must have no script that gets it, such as one for all events: see
 // "Scripts and streams" in docs/streams.md.
