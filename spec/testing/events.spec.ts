@@ -111,6 +111,31 @@ describe('user events of a TestAgent', () => {
   })
 })
 
+describe('a check in onUserEvent, for an event that is held back,', () => {
+  const error = new Error('the wrong version')
+
+  async function agentWithHeldEvent(): Promise<TestAgent> {
+    const holding = await TestAgent.start({ quiescentPeriod: 600_000 })
+    holding.onUserEvent('deploy', () => {
+      throw error
+    })
+    using connection = await opened(holding)
+    await valueOf(connection.event('deploy', 'v1'))
+    return holding
+  }
+
+  it('never runs if the agent stops first', async () => {
+    await using holding = await agentWithHeldEvent()
+    await expect(holding.stop()).resolves.toBeUndefined()
+  })
+
+  it('makes stop() reject after drained()', async () => {
+    await using holding = await agentWithHeldEvent()
+    await holding.drained()
+    await expect(holding.stop()).rejects.toHaveProperty('cause', error)
+  })
+})
+
 it('drained() waits for a client that reads slowly', async () => {
   using stalled = await stalledClient()
   let drained: Promise<unknown> = Promise.resolve()

@@ -79,6 +79,49 @@ describe.each(['before', 'after'])("jest's fake timers, installed %s the agent s
   })
 })
 
+describe("jest's fake timers with advanceTimers", () => {
+  let agent: TestAgent
+  let client: Client
+
+  beforeEach(async () => {
+    jest.useFakeTimers({ advanceTimers: true })
+    agent = await TestAgent.start({ members: [{ name: 'db-1' }] })
+    client = createClient({ host: agent.host, port: agent.port, authKey: '' })
+  })
+
+  afterEach(async () => {
+    client.close()
+    await agent.stop()
+    jest.useRealTimers()
+  })
+
+  it('let membership follow a change', async () => {
+    using maps = observe(client.membership())
+    await maps.reaches(1)
+    agent.fail('db-1')
+    await agent.drained()
+    expect((await maps.reaches(2)).map((map) => map.get('db-1')?.status)).toEqual(['alive', 'failed'])
+  })
+
+  it('let drain remove the tags of keepTags', async () => {
+    await new Promise((resolve) =>
+      client.keepTags({ role: 'web' }, { until: client.draining$ }).subscribe(resolve),
+    )
+    expect(agent.members[0]?.tags).toEqual({ role: 'web' })
+    await firstValueFrom(client.drain())
+    expect(agent.members[0]?.tags).toEqual({})
+  })
+
+  it('let a client reconnect', async () => {
+    const deployed = firstValueFrom(client.stream('user:deploy'))
+    await agent.streaming('user:deploy')
+    await agent.restart()
+    await agent.streaming('user:deploy')
+    agent.userEvent('deploy', 'v1', { coalesce: false })
+    await expect(deployed).resolves.toMatchObject({ text: 'v1' })
+  })
+})
+
 it("jest's fake timers, installed before serfx is loaded, delay nothing either", async () => {
   jest.useFakeTimers()
   jest.resetModules()
