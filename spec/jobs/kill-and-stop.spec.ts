@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs'
-import { jobControl, type AsyncJobOptions } from 'serfx/jobs'
+import { jobControl, type AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { buildEntry, elsewhere } from '../support/run/jobs-entry'
 import { ended, JobFolder, runs } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
@@ -115,17 +115,31 @@ describe('stop', () => {
   })
 })
 
+const isBeingStopped = (job: AsyncJob) => jobControl(job)({ text: 'check' }).includes('being stopped')
+
+/** Starts a job, and stops it before its timeout. If a busy machine is too slow for that, it tries a longer timeout. */
+async function stopInTime(options: Pick<AsyncJobOptions, 'command' | 'forceKillAfterDelay'>, timeout = 3000) {
+  const began = performance.now()
+  const { job } = await up({ ...options, timeout, state: folder.at(`${timeout}.json`) }, `${timeout}.log`)
+  expect(job.stop()).toBe('success')
+  await until('it is being stopped', () => isBeingStopped(job))
+  const elapsed = Math.ceil(performance.now() - began)
+  if (elapsed < timeout) return { job, timeout }
+  job.kill()
+  return stopInTime(options, 2 * elapsed)
+}
+
 it('timeout stops the command, and the state says so, but not if it was stopped before', async () => {
   const command = trapping('until [ -e "$SERFX_SPEC/go" ]; do sleep 0.05; done; exit 3')
-  const options = { command, timeout: 3000, forceKillAfterDelay: 60_000 }
-  const { job: stopped } = await up(options)
-  expect(stopped.stop()).toBe('success')
-  const { job: late } = await up({ ...options, state: folder.at('late.json') }, 'late')
-  await until('its time is over', () => jobControl(late)({ text: 'check' }).includes('being stopped'))
+  const options = { command, forceKillAfterDelay: 3_600_000 }
+  const { job: stopped, timeout } = await stopInTime(options)
+  // This job starts later, so when its timeout has passed, the first job's has too.
+  const { job: late } = await up({ ...options, timeout })
+  await until('its time is over', () => isBeingStopped(late), timeout + 20_000)
   writeFileSync(folder.at('go'), '')
-  const error = 'the job was stopped after its timeout of 3000 ms'
+  const error = `the job was stopped after its timeout of ${timeout} ms`
   expect(await ended(late)).toMatchObject({ exitstatus: 3, timedOut: true, error })
   expect(await ended(stopped)).toMatchObject({ exitstatus: 3 })
   expect(stopped.state()).not.toHaveProperty('timedOut')
   expect(stopped.state()).not.toHaveProperty('error')
-})
+}, 180_000)
