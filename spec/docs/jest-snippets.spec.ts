@@ -25,7 +25,7 @@ describe("the manual's test of a restart", () => {
   /** Runs that test with another service. */
   function runWith(piece: string, replacement: string): Promise<void> {
     const code = `
-      import { EMPTY, catchError, exhaustMap, map, takeUntil, timer } from 'rxjs'
+      import { EMPTY, catchError, exhaustMap, map, takeUntil } from 'rxjs'
       import { settle } from 'serfx'
       ${replaced(fromManual('restart.spec.ts'), piece, replacement)}`
     return new Promise((resolve) => defineTests(code, (_, body) => resolve(body())))
@@ -47,6 +47,12 @@ describe("the manual's test of a restart", () => {
 
   it('fails for a service that sets its tags only once', async () => {
     await expect(runWith('client.keepTags(', 'client.tags(')).rejects.toThrow(/Expected: .*"web"/)
+  })
+
+  it('fails, and does not hang, for a service that never sets its tags', async () => {
+    await expect(runWith("client.keepTags({ role: 'web' })", 'EMPTY')).rejects.toMatchObject({
+      name: 'TimeoutError',
+    })
   })
 
   it.each([

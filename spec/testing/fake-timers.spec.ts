@@ -1,5 +1,5 @@
 import type * as Rxjs from 'rxjs'
-import { filter, firstValueFrom, lastValueFrom } from 'rxjs'
+import { filter, firstValueFrom, lastValueFrom, map } from 'rxjs'
 import type * as Serfx from 'serfx'
 import { createClient, respond, type Client } from 'serfx'
 import type * as Testing from 'serfx/testing'
@@ -96,11 +96,13 @@ describe("jest's fake timers with advanceTimers", () => {
   })
 
   it('let membership follow a change', async () => {
-    using maps = observe(client.membership())
-    await maps.reaches(1)
+    const status$ = client.membership().pipe(map((members) => members.get('db-1')?.status))
+    using statuses = observe(status$)
+    await firstValueFrom(status$)
     agent.fail('db-1')
     await agent.drained()
-    expect((await maps.reaches(2)).map((map) => map.get('db-1')?.status)).toEqual(['alive', 'failed'])
+    await firstValueFrom(status$.pipe(filter((status) => status === 'failed')))
+    expect(statuses.values).toEqual(['alive', 'failed'])
   })
 
   it('let drain remove the tags of keepTags', async () => {
@@ -113,12 +115,12 @@ describe("jest's fake timers with advanceTimers", () => {
   })
 
   it('let a client reconnect', async () => {
-    const deployed = firstValueFrom(client.stream('user:deploy'))
+    using deploys = observe(client.stream('user:deploy'))
     await agent.streaming('user:deploy')
     await agent.restart()
     await agent.streaming('user:deploy')
     agent.userEvent('deploy', 'v1', { coalesce: false })
-    await expect(deployed).resolves.toMatchObject({ text: 'v1' })
+    expect(await deploys.reaches(1)).toMatchObject([{ text: 'v1' }])
   })
 })
 
