@@ -14,6 +14,7 @@ const MARKS = {
   'answer.mjs': '// answer.mjs',
   'ask.mjs': '// ask.mjs',
   'upcase.mjs': '// upcase.mjs',
+  'job-folder.sh': 'sudo install -d',
   'backup.mjs': '// backup.mjs',
   'install.mjs': '// install.mjs',
   'background-steps.sh': './copy one &',

@@ -1,0 +1,23 @@
+import { execSync } from 'node:child_process'
+import { chmodSync, mkdirSync, statSync } from 'node:fs'
+import { fromManual, replaced } from '../support/hosts/manual'
+import { ended, JobFolder } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
+import { quote } from '../support/run/quote'
+
+needs('unix').it.each(['a new', 'an open'])("the manual's command makes %s folder private", async (kind) => {
+  await using folder = new JobFolder()
+  const backup = folder.at('backup')
+  if (kind === 'an open') {
+    mkdirSync(backup)
+    chmodSync(backup, 0o755)
+  }
+  const asThisUser = replaced(replaced(fromManual('job-folder.sh'), 'sudo ', ''), 'root', '$(id -u)')
+  execSync(replaced(asThisUser, '/var/lib/backup', quote(backup)))
+
+  const job = folder.job({ command: 'echo secret', state: `${backup}/state.json`, stdout: `${backup}/log` })
+  job.start()
+  await ended(job)
+  expect(folder.read('backup/log')).toBe('secret\n')
+  expect(statSync(backup).mode & 0o777).toBe(0o700)
+})
