@@ -2,3 +2,4 @@
 import './page/actions'
 import './page/basics'
 import './page/fleet'
+import './page/notifications'

@@ -88,33 +88,41 @@ function update({ complete, now, events = [], log = [], ...others }: Update): vo
 function announce(changes: string): void {
   const announcer = document.querySelector('[aria-live]')
   if (announcer) announcer.textContent = changes
+  // Not `document.title`, which is only updated afterwards, and does not follow the cluster during a pause.
+  const body = titleOf({ ...state, ...conditionOf(state.connection) })
   try {
     // If several pages are open, their notifications replace each other, because they have the same tag.
-    if (Notification.permission === 'granted')
-      new Notification(changes, { body: document.title, tag: changes })
+    if (Notification.permission === 'granted') new Notification(changes, { body, tag: changes })
   } catch {
     // Browsers on phones have no such notifications, and others have none over HTTP.
   }
 }
 
+type Condition = Pick<View, 'condition' | 'reason' | 'asOf'>
+
 /** Whether the page is up to date. If not: why, and when it was last updated. */
-function conditionOf({
-  status,
-  heard,
-  error,
-  remedy,
-}: State['connection']): Pick<View, 'condition' | 'reason' | 'asOf'> {
+function pageCondition(): Condition {
   if (paused) return { condition: 'Paused', reason: 'This page is paused.', asOf: paused.at }
   if (serverProblem !== undefined)
     return { condition: 'Dashboard lost, retrying', reason: serverProblem, asOf: answeredAt }
+  return conditionOf(state.connection)
+}
+
+function conditionOf({ status, heard, error, remedy }: State['connection']): Condition {
   if (status === 'ready') return { condition: 'Connected', reason: undefined, asOf: undefined }
   if (error === undefined) return { condition: 'Connecting', reason: undefined, asOf: heard }
   return { condition: 'Disconnected, retrying', reason: `${error}. ${remedy ?? ''}`, asOf: heard }
 }
 
+function titleOf(view: State & Condition): string {
+  const failed = view.members.filter(({ status }) => status === 'failed').length
+  const news = view.reason === undefined ? failed > 0 && `${numberOf(failed)} failed` : view.condition
+  return [news, visible(view.health?.name ?? 'Serf')].filter(Boolean).join(' · ')
+}
+
 function draw(): void {
   const now = Date.now() + clockAhead
-  const view: View = { ...(paused?.state ?? state), now, ...conditionOf(state.connection) }
+  const view: View = { ...(paused?.state ?? state), now, ...pageCondition() }
   const togglePause = () => {
     paused = paused ? undefined : { state, at: now }
     draw()
@@ -137,9 +145,7 @@ function draw(): void {
       <div class="unseen" aria-live="polite"></div>`,
     document.body,
   )
-  const failed = view.members.filter(({ status }) => status === 'failed').length
-  const news = view.reason === undefined ? failed > 0 && `${numberOf(failed)} failed` : view.condition
-  document.title = [news, visible(view.health?.name ?? 'Serf')].filter(Boolean).join(' · ')
+  document.title = titleOf(view)
   document.documentElement.style.colorScheme = choice('theme').toLowerCase()
 }
 

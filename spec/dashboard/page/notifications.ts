@@ -1,0 +1,67 @@
+import type { Page } from 'playwright-core'
+import { TestAgent } from 'serfx/testing'
+import { until } from '../../support/time/until'
+import { API, CLUSTER, dashboardOf, DB, member, WEB_1 } from '../dashboard'
+import { built, context, open } from './browser'
+
+const RECORD_NOTIFICATIONS = `
+  window.notifications = []
+  window.Notification = class extends Notification {
+    constructor(...args) {
+      super(...args)
+      notifications.push([this.title, this.body])
+    }
+  }
+  undefined`
+
+// Playwright keeps every tab visible, so this imitates a hidden one, which gets no animation frames.
+const HIDE = `
+  Object.defineProperties(document, { hidden: { value: true }, visibilityState: { value: 'hidden' } })
+  window.requestAnimationFrame = () => 0
+  document.dispatchEvent(new Event('visibilitychange'))`
+
+/** Allows notifications. Returns a function that waits for the next one, and gives its title and body. */
+async function allowNotifications(page: Page): Promise<() => Promise<unknown>> {
+  await context().grantPermissions(['notifications'], { origin: page.url() })
+  await member(page, DB).waitFor()
+  await page.evaluate(RECORD_NOTIFICATIONS)
+  return () => until('a notification', () => page.evaluate('notifications.shift()'), 60_000)
+}
+
+it.concurrent.each<[string, (page: Page) => Promise<unknown>, string]>([
+  ['a visible page', () => Promise.resolve(), API],
+  ['a paused page', (page) => page.getByRole('button', { name: 'Pause' }).click(), `Paused · ${API}`],
+  ['a hidden tab', (page) => page.evaluate(HIDE), API],
+])('a notification from %s has the new state as its body', async (_, prepare, title) => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  const next = await allowNotifications(page)
+  await prepare(page)
+
+  agent.fail(WEB_1)
+  expect(await next()).toEqual([`${WEB_1} failed`, `1 failed · ${API}`])
+  agent.join({ name: WEB_1 })
+  expect(await next()).toEqual([`${WEB_1} alive again`, API])
+  await agent.stop()
+  expect(await next()).toEqual(['Disconnected from the cluster', `Disconnected, retrying · ${API}`])
+  await agent.restart()
+  expect(await next()).toEqual(['Connected to the cluster again', API])
+  expect(await page.title()).toBe(title)
+})
+
+it.concurrent('a notification does not call the dashboard lost once its server is back', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  const next = await allowNotifications(page)
+  await page.route('**/state?*', (route) => route.fulfill({ status: 503, json: {} }))
+  await page.getByText('Dashboard lost, retrying').waitFor()
+
+  agent.fail(WEB_1)
+  await until('the server knows', () =>
+    dashboard.cluster.state.members.some(({ status }) => status === 'failed'),
+  )
+  await page.unroute('**/state?*')
+  expect(await next()).toEqual([`${WEB_1} failed`, `1 failed · ${API}`])
+})
