@@ -10,6 +10,7 @@ import {
   startDashboard,
 } from '../../examples/dashboard/server/dashboard'
 import { addressOf } from '../../examples/dashboard/server/options'
+import { BUILD_SPEC_TIMEOUT } from '../support/run/run-to-end'
 
 const EXAMPLE = join(__dirname, '../../examples/dashboard')
 
@@ -74,7 +75,7 @@ export function withBrowser(): {
       args: ['--disable-background-networking'],
     })
     context = await browser.newContext({ viewport: { width: 1280, height: 860 } })
-  })
+  }, BUILD_SPEC_TIMEOUT)
   afterAll(async () => {
     await browser.close()
     rmSync(folder, { recursive: true })

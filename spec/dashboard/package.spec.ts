@@ -8,8 +8,11 @@ import { until } from '../support/time/until'
 import { needs } from '../support/run/needs'
 import { npm } from '../support/run/npm'
 import { npmRun } from '../support/run/npm-script'
+import { BUILD_SPEC_TIMEOUT } from '../support/run/run-to-end'
 
 const ROOT = resolve(__dirname, '../..')
+
+jest.setTimeout(BUILD_SPEC_TIMEOUT)
 
 needs('unix').it("the README's command installs the build tools first, and stops if packing fails", () => {
   const readme = readFileSync(join(ROOT, 'examples/dashboard/README.md'), 'utf8')

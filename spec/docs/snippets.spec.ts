@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import { TestAgent } from 'serfx/testing'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { snippets, strangeFences } from '../support/run/snippets'
+import { BUILD_SPEC_TIMEOUT, runToEnd } from '../support/run/run-to-end'
 
 const run = promisify(execFile)
 const root = join(__dirname, '../..')
@@ -61,30 +62,32 @@ test('no program streams all user events or queries, which can crash an agent th
   expect(readFileSync(join(root, 'docs/getting-started.md'), 'utf8')).not.toMatch(WIDE)
 })
 
-test('all programs have right types, as strict as their language allows', async () => {
-  const options = {
-    target: 'es2022',
-    lib: ['es2023', 'esnext.disposable'],
-    module: 'node20',
-    types: ['node', 'jest'],
-    strict: true,
-    noEmit: true,
-    skipLibCheck: true,
-    allowJs: true,
-    checkJs: true,
-    useUnknownInCatchVariables: false,
-  }
-  const files = all.map(({ file }) => file).filter((file) => !file.endsWith('.cjs'))
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions: options, files }))
-  const tsc = join(root, 'node_modules/typescript-7/bin/tsc')
-  const { stdout } = await run(process.execPath, [tsc, '--project', folder, '--pretty', 'false']).catch(
-    (failure: unknown) => failure as { stdout: string },
-  )
-  // JavaScript cannot say the type of a parameter: errors 7000 to 7999.
-  expect(stdout.split('\n').filter((line) => line !== '' && !/\.mjs.* error TS7\d{3}:/.test(line))).toEqual(
-    [],
-  )
-})
+test(
+  'all programs have right types, as strict as their language allows',
+  () => {
+    const options = {
+      target: 'es2022',
+      lib: ['es2023', 'esnext.disposable'],
+      module: 'node20',
+      types: ['node', 'jest'],
+      strict: true,
+      noEmit: true,
+      skipLibCheck: true,
+      allowJs: true,
+      checkJs: true,
+      useUnknownInCatchVariables: false,
+    }
+    const files = all.map(({ file }) => file).filter((file) => !file.endsWith('.cjs'))
+    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions: options, files }))
+    const tsc = join(root, 'node_modules/typescript-7/bin/tsc')
+    const { stdout } = runToEnd(process.execPath, [tsc, '--project', folder, '--pretty', 'false'])
+    // JavaScript cannot say the type of a parameter: errors 7000 to 7999.
+    expect(stdout.split('\n').filter((line) => line !== '' && !/\.mjs.* error TS7\d{3}:/.test(line))).toEqual(
+      [],
+    )
+  },
+  BUILD_SPEC_TIMEOUT,
+)
 
 // The programs mostly wait, so they run side by side.
 

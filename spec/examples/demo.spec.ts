@@ -10,6 +10,7 @@ import { needs } from '../support/run/needs'
 import { npmRun } from '../support/run/npm-script'
 import { Program } from '../support/run/program'
 import { runFolder } from '../support/run/run-folder'
+import { BUILD_SPEC_TIMEOUT } from '../support/run/run-to-end'
 
 /** The ports that its first line names, of which nobody may listen on any once it has ended. */
 const agentPorts = (output: string) => [...output.matchAll(/ at (\d+)/g)].map(([, port]) => Number(port))
@@ -85,12 +86,16 @@ describe('demo.ts', () => {
 needs('unix').it.each([
   ['Ctrl-C', 130],
   ['SIGTERM', 143],
-] as const)('npm run demo leaves neither agents nor their folders behind at %s', async (how, status) => {
-  const TMPDIR = mkdtempSync(join(runFolder(), 'demo-'))
-  execFileSync(process.env['SERF_BIN'] ?? 'serf', ['version']) // Otherwise the demo would try to install Serf.
-  await using npm = npmRun(['demo'], { TMPDIR })
-  const firstLine = await npm.printed(/^3 × .*\n/m)
-  expect(await npm.stop(how)).toBe(status)
-  await expectNoAgents(firstLine)
-  expect(readdirSync(TMPDIR).filter((name) => name.startsWith('serfx-'))).toEqual([])
-})
+] as const)(
+  'npm run demo leaves neither agents nor their folders behind at %s',
+  async (how, status) => {
+    const TMPDIR = mkdtempSync(join(runFolder(), 'demo-'))
+    execFileSync(process.env['SERF_BIN'] ?? 'serf', ['version']) // Otherwise the demo would try to install Serf.
+    await using npm = npmRun(['demo'], { TMPDIR })
+    const firstLine = await npm.printed(/^3 × .*\n/m)
+    expect(await npm.stop(how)).toBe(status)
+    await expectNoAgents(firstLine)
+    expect(readdirSync(TMPDIR).filter((name) => name.startsWith('serfx-'))).toEqual([])
+  },
+  BUILD_SPEC_TIMEOUT,
+)

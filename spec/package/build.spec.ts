@@ -1,14 +1,14 @@
-import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { needs } from '../support/run/needs'
 import { temporaryFolder } from '../support/run/run-folder'
+import { BUILD_SPEC_TIMEOUT, runToEnd } from '../support/run/run-to-end'
 
 const { describe } = needs('unix')
 
 const root = join(__dirname, '../..')
 
-jest.setTimeout(300_000)
+jest.setTimeout(BUILD_SPEC_TIMEOUT)
 
 /** What a virus scanner can cause on Windows. */
 const NO_RENAME = `
@@ -20,7 +20,7 @@ const NO_RENAME = `
 describe('the build', () => {
   let clone: string
   const build = (...flags: string[]) =>
-    spawnSync(process.execPath, [...flags, 'scripts/build.mjs'], { cwd: clone, encoding: 'utf8' })
+    runToEnd(process.execPath, [...flags, 'scripts/build.mjs'], { cwd: clone })
 
   beforeEach(() => {
     clone = temporaryFolder('serfx-build-')

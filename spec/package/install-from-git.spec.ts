@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { npm } from '../support/run/npm'
+import { BUILD_SPEC_TIMEOUT } from '../support/run/run-to-end'
 
 const run = promisify(execFile)
 const root = join(__dirname, '../..')
@@ -30,24 +31,28 @@ async function smallRepository(folder: string): Promise<void> {
     await run('git', [...git, ...args], { cwd: folder })
 }
 
-it('serfx is built when it is installed from git, without a warning, but not by npm install in a clone', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'serfx-git-'))
-  const [repository, app] = [join(folder, 'serfx'), join(folder, 'app')]
-  try {
-    await smallRepository(repository)
-    mkdirSync(app)
-    writeFileSync(join(app, 'package.json'), '{ "private": true }')
-    const install = ['install', '--offline', '--no-audit', '--no-fund']
-    // The user may have turned scripts off. A flag would not reach the second npm, which builds the clone.
-    const withScripts = { npm_config_ignore_scripts: 'false' }
-    const address = `git+${pathToFileURL(repository).href}`
-    const { stderr } = npm([...install, '--allow-git=all', address], app, withScripts)
-    npm(install, repository)
-    npm(['run', 'preprepare'], repository) // With scripts off, the install has not run it.
-    expect(stderr).not.toContain('serfx@')
-    expect(readFileSync(join(app, 'node_modules/serfx/dist/index.js'), 'utf8')).toContain('built')
-    expect(existsSync(join(repository, 'dist'))).toBe(false)
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
-}, 300_000)
+it(
+  'serfx is built when it is installed from git, without a warning, but not by npm install in a clone',
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'serfx-git-'))
+    const [repository, app] = [join(folder, 'serfx'), join(folder, 'app')]
+    try {
+      await smallRepository(repository)
+      mkdirSync(app)
+      writeFileSync(join(app, 'package.json'), '{ "private": true }')
+      const install = ['install', '--offline', '--no-audit', '--no-fund']
+      // The user may have turned scripts off. A flag would not reach the second npm, which builds the clone.
+      const withScripts = { npm_config_ignore_scripts: 'false' }
+      const address = `git+${pathToFileURL(repository).href}`
+      const { stderr } = npm([...install, '--allow-git=all', address], app, withScripts)
+      npm(install, repository)
+      npm(['run', 'preprepare'], repository) // With scripts off, the install has not run it.
+      expect(stderr).not.toContain('serfx@')
+      expect(readFileSync(join(app, 'node_modules/serfx/dist/index.js'), 'utf8')).toContain('built')
+      expect(existsSync(join(repository, 'dist'))).toBe(false)
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+  },
+  BUILD_SPEC_TIMEOUT,
+)

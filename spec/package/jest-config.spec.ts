@@ -1,9 +1,11 @@
-import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { BUILD_SPEC_TIMEOUT, runToEnd } from '../support/run/run-to-end'
+
+jest.setTimeout(BUILD_SPEC_TIMEOUT)
 
 // Only Node 22 and later can fail here, because Node 20 does not try to load TypeScript itself.
 it('jest loads its configuration without a warning', () => {
   const args = ['node_modules/jest/bin/jest.js', '--showConfig']
-  const result = spawnSync(process.execPath, args, { cwd: join(__dirname, '../..'), encoding: 'utf8' })
+  const result = runToEnd(process.execPath, args, { cwd: join(__dirname, '../..') })
   expect(result).toMatchObject({ status: 0, stderr: '' })
 })

@@ -1,19 +1,16 @@
-import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { needs } from '../support/run/needs'
 import { runFolder } from '../support/run/run-folder'
+import { BUILD_SPEC_TIMEOUT, runToEnd } from '../support/run/run-to-end'
 
 const root = join(__dirname, '../..')
 const VARIABLES = { SERF_RPC_ADDR: 'not-an-address:port', SERF_RPC_AUTH: 'my-own-key', SERF_BIN: 'my-serf' }
 
+jest.setTimeout(BUILD_SPEC_TIMEOUT)
+
 const runAsUser = (program: string, ...args: string[]) =>
-  spawnSync(program, args, {
-    cwd: root,
-    env: { ...process.env, ...VARIABLES },
-    encoding: 'utf8',
-    timeout: 50_000,
-  })
+  runToEnd(program, args, { cwd: root, env: { ...process.env, ...VARIABLES } })
 
 describe("the address and the key of the user's own agent", () => {
   it('do not reach the specs', () => {

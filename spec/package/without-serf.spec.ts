@@ -1,12 +1,14 @@
-import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { BUILD_SPEC_TIMEOUT, runToEnd } from '../support/run/run-to-end'
 
 const root = join(__dirname, '../..')
+
+jest.setTimeout(BUILD_SPEC_TIMEOUT)
 
 function jestWithoutSerf(...words: string[]): Record<string, unknown> {
   const env = { ...process.env, SERF_BIN: '/nowhere/serf', MISSING_PROGRAMS: 'serf', AGENTS: undefined }
   const args = ['node_modules/jest/bin/jest.js', '--json', ...words]
-  const { stdout } = spawnSync(process.execPath, args, { cwd: root, env, encoding: 'utf8' })
+  const { stdout } = runToEnd(process.execPath, args, { cwd: root, env })
   return JSON.parse(stdout) as Record<string, unknown>
 }
 

@@ -2,10 +2,10 @@
  * Import this if a spec uses dist/, also through another process. It builds the package if a source is newer. That
  * happens at the import, so that it does not count towards the timeout of a test.
  */
-import { spawnSync } from 'node:child_process'
 import { readdirSync, statSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { isInJest, oncePerRun } from './run-folder'
+import { runToEnd } from './run-to-end'
 
 const root = join(__dirname, '../../..')
 /** Everything that dist/ is made of. */
@@ -26,10 +26,7 @@ function buildIfOutdated(): void {
   const builtAt = statSync(entry, { throwIfNoEntry: false })?.mtimeMs ?? 0
   if (SOURCES.every((source) => changedAt(join(root, source)) <= builtAt)) return
   const began = new Date()
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['scripts/build.mjs'], {
-    cwd: root,
-    encoding: 'utf8',
-  })
+  const { status, stdout, stderr } = runToEnd(process.execPath, ['scripts/build.mjs'], { cwd: root })
   if (status !== 0) throw new Error(stdout + stderr)
   // A file that was saved during the build must count as newer.
   utimesSync(entry, began, began)

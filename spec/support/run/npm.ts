@@ -1,4 +1,4 @@
-import spawn from 'cross-spawn'
+import { runToEnd } from './run-to-end'
 
 /** Runs npm, which Node cannot start by its name on Windows. Throws its output if it fails. */
 export function npm(
@@ -7,7 +7,7 @@ export function npm(
   variables: Record<string, string> = {},
 ): { stdout: string; stderr: string } {
   const env = { ...process.env, ...variables }
-  const { status, error, stdout, stderr } = spawn.sync('npm', args, { cwd, env, encoding: 'utf8' })
-  if (status !== 0) throw error ?? new Error(`npm ${args.join(' ')} has failed:\n${stdout}${stderr}`)
+  const { status, stdout, stderr } = runToEnd('npm', args, { cwd, env })
+  if (status !== 0) throw new Error(`npm ${args.join(' ')} has failed:\n${stdout}${stderr}`)
   return { stdout, stderr }
 }
