@@ -51,7 +51,8 @@ const MARKS = {
   'web-servers.json': '/web-servers.mjs"',
   'start.sh': '# start.sh',
   'restart.spec.ts': 'agent.restart({ alone: true })',
-  'serf.json': '"keyring_file":',
+  'serf.json': '"node_name": "web-1",',
+  'serf.yaml': '# serf.yaml',
 }
 
 /** The code block of the README or the manual with this name. */
