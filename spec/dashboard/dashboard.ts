@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,7 +9,7 @@ import {
   startDashboard,
 } from '../../examples/dashboard/server/dashboard'
 import { addressOf } from '../../examples/dashboard/server/options'
-import { BUILD_SPEC_TIMEOUT } from '../support/run/run-to-end'
+import { BUILD_SPEC_TIMEOUT, runToEnd } from '../support/run/run-to-end'
 
 const EXAMPLE = join(__dirname, '../../examples/dashboard')
 
@@ -69,7 +68,8 @@ export function withBrowser(): {
   jest.setTimeout(180_000)
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'serfx-dashboard-'))
-    execFileSync(process.execPath, [join(EXAMPLE, 'build.mjs'), folder])
+    const { status, stderr } = runToEnd(process.execPath, [join(EXAMPLE, 'build.mjs'), folder])
+    if (status !== 0) throw new Error(stderr)
     browser = await chromium.launch({
       executablePath: chromiumPath(),
       args: ['--disable-background-networking'],

@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process'
 import { chmodSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { runToEnd } from './run-to-end'
 
 /** The fastest compiler. spec/package/types.spec.ts tries the others. */
 const TSC = join(__dirname, '../../../node_modules/typescript-7/bin/tsc')
@@ -9,6 +9,8 @@ const OPTIONS = ['--target', 'es2022', '--module', 'node20', '--strict', '--type
 /** Compiles TypeScript in a script folder against the types of the packed package, as a user does. */
 export function compileScript(folder: string, ...files: string[]): void {
   const typeRoots = ['--typeRoots', join(folder, '../node_modules/@types')]
-  execFileSync(process.execPath, [TSC, ...OPTIONS, ...typeRoots, ...files], { cwd: folder, stdio: 'inherit' })
+  const args = [TSC, ...OPTIONS, ...typeRoots, ...files]
+  const { status, stdout, stderr } = runToEnd(process.execPath, args, { cwd: folder })
+  if (status !== 0) throw new Error(stdout + stderr)
   for (const file of readdirSync(folder)) chmodSync(join(folder, file), 0o755)
 }
