@@ -64,7 +64,9 @@ describe('on macOS', () => {
   it('scripts/setup says what to install with Homebrew, which has no chromium that works', () => {
     const { status, stderr } = setup([], programs)
     expect(status).toBe(1)
-    expect(stderr).toContain('brew install serf haproxy shellcheck\n')
+    // The script also looks in these folders, whatever its PATH is.
+    const haproxy = which.sync('haproxy', { path: '/usr/sbin:/sbin', nothrow: true }) ? '' : 'haproxy '
+    expect(stderr).toContain(`brew install serf ${haproxy}shellcheck\n`)
     expect(stderr).toContain('CHROMIUM_BIN')
   })
 
