@@ -5,7 +5,8 @@ import { ended, JobFolder } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { quote } from '../support/run/quote'
 
-needs('unix').it.each(['a new', 'an open'])("the manual's command makes %s folder private", async (kind) => {
+// This has only been tried with GNU's `install`.
+needs('linux').it.each(['a new', 'an open'])("the manual's command makes %s folder private", async (kind) => {
   await using folder = new JobFolder()
   const backup = folder.at('backup')
   if (kind === 'an open') {
