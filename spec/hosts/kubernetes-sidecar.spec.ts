@@ -22,7 +22,7 @@ function fromConfigMap(file: string): string {
 }
 
 /** Runs the manifest's agent.sh on a host, where `serf` resolves to `pods`, as the headless Service does. */
-async function startSidecar(host: Host, pods: readonly Host[]): Promise<Child> {
+async function startSidecar(host: Host, pods: readonly Host[], ...flags: string[]): Promise<Child> {
   await host.serf('version').succeeded() // so that a machine without Serf skips these specs
   host.write('/etc/hosts', pods.map(({ address }) => `${address} serf\n`).join(''))
   host.write(KEYRING, JSON.stringify([FIRST_KEY]))
@@ -32,7 +32,7 @@ async function startSidecar(host: Host, pods: readonly Host[]): Promise<Child> {
   const wrapper = host.write('bin/serf', `#!/bin/sh\nPATH=${quote(PATH)} exec ${serf} "$@"\n`)
   // Without RESOLV_MULTI, glibc may read only the first address of a name from /etc/hosts (host.conf(5)).
   const env = { PATH: `${dirname(wrapper)}:${PATH}`, RESOLV_MULTI: 'on' }
-  const sidecar = host.run(['sh', host.write('/etc/serf/agent.sh', script)], env)
+  const sidecar = host.run(['sh', host.write('/etc/serf/agent.sh', script), ...flags], env)
   await sidecar.printed('Join completed')
   await sidecar.printed('paused')
   return sidecar
@@ -87,4 +87,14 @@ it.concurrent('agent.sh leaves the cluster at SIGTERM', async () => {
   await eventually(async () =>
     expect(await serfMembers(network.host(2))).toMatchObject([{ status: 'left' }, { status: 'alive' }]),
   )
+})
+
+it.concurrent('agent.sh passes on the -rpc-addr of a DaemonSet', async () => {
+  await using network = await Network.start(2)
+  const [host, caller] = [network.host(1), network.host(2)]
+  const address = `[${host.address}]:7373`
+  await startSidecar(host, [host], `-rpc-addr=${address}`)
+  const code = `import { createClient } from 'serfx'
+    createClient().self().subscribe(({ name }) => console.log(name))`
+  expect(await caller.node(code, { SERF_RPC_ADDR: address }).succeeded()).toEqual([host.name])
 })
