@@ -21,6 +21,13 @@ function fromConfigMap(file: string): string {
   return text.replace(/^ {4}/gm, '')
 }
 
+/** Returns a PATH in which `serf` is the version under test. */
+function pathWithSerf(host: Host): string {
+  const serf = quote(process.env['SERF_BIN'] ?? 'serf')
+  const wrapper = host.write('bin/serf', `#!/bin/sh\nPATH=${quote(PATH)} exec ${serf} "$@"\n`)
+  return `${dirname(wrapper)}:${PATH}`
+}
+
 /** Runs the manifest's agent.sh on a host, where `serf` resolves to `pods`, as the headless Service does. */
 async function startSidecar(host: Host, pods: readonly Host[], ...flags: string[]): Promise<Child> {
   await host.serf('version').succeeded() // so that a machine without Serf skips these specs
@@ -28,10 +35,8 @@ async function startSidecar(host: Host, pods: readonly Host[], ...flags: string[
   host.write(KEYRING, JSON.stringify([FIRST_KEY]))
   host.write('/etc/serf/serf.json', withPathsOf(host, fromConfigMap('serf.json')))
   const script = replaced(withPathsOf(host, fromConfigMap('agent.sh')), 'sleep 30', PAUSE)
-  const serf = quote(process.env['SERF_BIN'] ?? 'serf')
-  const wrapper = host.write('bin/serf', `#!/bin/sh\nPATH=${quote(PATH)} exec ${serf} "$@"\n`)
   // Without RESOLV_MULTI, glibc may read only the first address of a name from /etc/hosts (host.conf(5)).
-  const env = { PATH: `${dirname(wrapper)}:${PATH}`, RESOLV_MULTI: 'on' }
+  const env = { PATH: pathWithSerf(host), RESOLV_MULTI: 'on' }
   const sidecar = host.run(['sh', host.write('/etc/serf/agent.sh', script), ...flags], env)
   await sidecar.printed('Join completed')
   await sidecar.printed('paused')
@@ -97,4 +102,23 @@ it.concurrent('agent.sh passes on the -rpc-addr of a DaemonSet', async () => {
   const code = `import { createClient } from 'serfx'
     createClient().self().subscribe(({ name }) => console.log(name))`
   expect(await caller.node(code, { SERF_RPC_ADDR: address }).succeeded()).toEqual([host.name])
+})
+
+it.concurrent('the startup probe succeeds only while its agent lists an alive web server', async () => {
+  await using network = await Network.start(2)
+  const [job, web] = [network.host(1), network.host(2)]
+  const [, command = ''] = /\[sh, -c, '(.*)'\]/.exec(fromManual('startup-probe.yaml')) ?? []
+  const env = { PATH: pathWithSerf(job) }
+  const probe = () => job.run(['sh', '-c', command], env).ended()
+  const server = await startSidecar(web, [web], '-tag=role=web')
+  expect(await probe()).toBe(1) // no agent
+
+  await startSidecar(job, [job])
+  expect(await probe()).toBe(1) // not joined
+
+  await job.serf('join', web.address).succeeded()
+  expect(await probe()).toBe(0)
+
+  server.signal('SIGTERM')
+  await eventually(async () => expect(await probe()).toBe(1))
 })

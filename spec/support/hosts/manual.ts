@@ -29,6 +29,8 @@ const MARKS = {
   'members.html': 'new EventSource(',
   'express.mjs': "from 'express'",
   'fastify.mjs': "from 'fastify'",
+  'serf.ts': '// serf.ts',
+  'route.ts': '// app/members/route.ts',
   'progress.mjs': '.queryProgress(',
   'graceful-shutdown.mjs': '// graceful-shutdown.mjs',
   'wait-for-members.mjs': '// wait-for-members.mjs',
@@ -53,6 +55,7 @@ const MARKS = {
   'restart.spec.ts': 'agent.restart({ alone: true })',
   'serf.json': '"node_name": "web-1",',
   'serf.yaml': '# serf.yaml',
+  'startup-probe.yaml': 'startupProbe:',
 }
 
 /** The code block of the README or the manual with this name. */
