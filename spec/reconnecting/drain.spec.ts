@@ -1,3 +1,4 @@
+import { promisify } from 'node:util'
 import {
   bufferTime,
   concatMap,
@@ -73,6 +74,23 @@ describe.each(agentKinds)('drain, $kind', ({ start }) => {
     expect(seen.values).toHaveLength(1)
     expect(await failureOf(client.members())).toMatchObject(CLOSED)
     expect(await failureOf(client.stream('user'))).toMatchObject(CLOSED)
+  })
+
+  it('refuses new subscriptions and a first lookup during an answer, but not members', async () => {
+    const asked = new Subject<void>()
+    const seen = observe(asked)
+    observe(client.stream('query:work').pipe(respond(() => (asked.next(), NEVER))))
+    await valueOf(client.stats())
+    observe(other.query('work', '', { timeout: 60_000 }))
+    await seen.reaches(1)
+
+    observe(client.drain())
+    expect(await failureOf(client.stream('user:cancel'))).toMatchObject(CLOSED)
+    expect(await failureOf(client.membership())).toMatchObject(CLOSED)
+    expect(await failureOf(client.monitor())).toMatchObject(CLOSED)
+    expect(await failureOf(client.keepTags({ role: 'web' }))).toMatchObject(CLOSED)
+    await expect(promisify(client.lookup)('web.role.serf')).rejects.toMatchObject(CLOSED)
+    expect(await valueOf(client.members())).toHaveLength(1)
   })
 
   it('waits for an answer when that of another subscriber was too large', async () => {
