@@ -46,7 +46,7 @@ needs('linux').it('without the RPC auth key, serf.js logs the reason, and does n
   expect(service.status).toBeUndefined()
 })
 
-/** The login for `/gone` lasts until the browser has left. The service prints the path of each response it writes to. */
+/** The login for `/gone` lasts until the browser has left. The service prints the path for each write. */
 const SERVICE_WITH_LOGIN = `
   import { once } from 'node:events'
   import { createServer } from 'node:http'
@@ -77,7 +77,7 @@ needs('linux').it('sendMembers ignores a response that has already closed', asyn
   expect(service.lines).not.toContain('writes /gone')
 })
 
-// Next.js 16 neither reads nor cancels the body if the browser has left (server/pipe-readable.js, `pipeToNodeResponse`).
+// Next.js 16 neither reads nor cancels the body of a closed response (server/pipe-readable.js, `pipeToNodeResponse`).
 needs('linux').it(
   'the route for Next.js only follows the members if its browser is still there',
   async () => {
