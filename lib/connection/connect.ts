@@ -3,7 +3,7 @@ import { markUnsent } from '../errors'
 import { checkOptions, shown } from '../support/arguments'
 import { inSubscriberContext } from '../support/async-context'
 import { Command } from '../support/command'
-import { returnedObservable } from '../support/returned'
+import { convertedByRxjs, returnedObservable } from '../support/returned'
 import { Connection } from './connection'
 import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './connection-options'
 import { closingAfter, openChannel } from './open-channel'
@@ -34,7 +34,8 @@ export function connect<T>(
 /**
  * Connects to the default agent, and emits the values of the Observable or promise that `use` returns. The connection
  * closes when that ends or you unsubscribe. Nothing happens until you subscribe, and each subscription opens its own
- * connection. It fails for the same reasons as `connect()`, and with any error from `use`.
+ * connection. It fails for the same reasons as `connect()`, and with any error from `use`. Return a command from `use`
+ * instead of subscribing to it there, which fails with a TypeError.
  * @example
  * connect((connection) => connection.members()).subscribe((members) => console.table(members))
  */
@@ -73,9 +74,8 @@ export function connect(first: ConnectionOptions | Use = {}, second?: Use): Obse
 }
 
 function valuesOf(result: unknown): ObservableInput<unknown> {
-  if (result === undefined)
-    throw new TypeError(
-      'the function of connect must return an Observable or a promise, at whose end the connection is closed',
-    )
-  return returnedObservable(result) ?? (result as ObservableInput<unknown>)
+  return (
+    returnedObservable(result) ??
+    convertedByRxjs(result, 'the function of connect must return an Observable or a promise')
+  )
 }

@@ -72,7 +72,8 @@ function connectionLost(address: string, cause: unknown, answered: boolean): Con
 
 export function connectionClosed(address: string): ConnectionError {
   return new ConnectionError(
-    `the connection to ${address} was closed by close(); open a new one`,
+    `the connection to ${address} was closed by close(), or because the function of connect has ended. ` +
+      `After close(), open a new one. In that function, return the command, or await it with firstValueFrom(…)`,
     'CLOSED',
     address,
   )

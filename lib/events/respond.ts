@@ -15,7 +15,7 @@ import { checkOptions, isBytes, isPlainObject, shown } from '../support/argument
 import type { SerfError } from '../errors'
 import { isPayload, type Payload } from '../payload'
 import { codeOf } from '../support/system-error'
-import { returnedObservable } from '../support/returned'
+import { convertedByRxjs, returnedObservable } from '../support/returned'
 import { warnOnce } from '../support/warning'
 import { ANSWER, type SendAnswer } from './event'
 import { isStream, readAnswer } from './stream-answer'
@@ -169,7 +169,10 @@ function inputOf(given: unknown): ObservableInput<unknown> {
   if (isPlainObject(given)) return [given]
   if (hasSeveralParts(given))
     warnOnce('respond sends only the first value of a list. Return one string, such as JSON.stringify(list).')
-  return given as ObservableInput<unknown>
+  return convertedByRxjs(
+    given,
+    'the function of respond must return a string, bytes, a promise or an Observable',
+  )
 }
 
 const hasSeveralParts = (given: object): boolean =>

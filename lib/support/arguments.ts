@@ -70,6 +70,7 @@ export function shown(value: unknown): string {
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
   if (isSubscribable(value)) return 'an Observable'
+  if ('unsubscribe' in value && typeof value.unsubscribe === 'function') return 'a Subscription'
   if (isPattern(value)) return 'a RegExp'
   return isPlainObject(value) ? 'an object' : Object.prototype.toString.call(value)
 }

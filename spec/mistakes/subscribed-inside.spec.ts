@@ -1,0 +1,123 @@
+import { PassThrough, Readable } from 'node:stream'
+import { firstValueFrom, mergeMap, NEVER, of } from 'rxjs'
+import { connect, type Connection, ConnectionError, respond } from 'serfx'
+import { events } from 'serfx/handler'
+import { SerfAgent } from '../support/agents/serf-agent'
+import { observe, type Recording } from '../support/observe/recording'
+import { valueOf, valuesOf } from '../support/observe/values'
+import { until } from '../support/time/until'
+
+const ADVICE = 'If it subscribes to a command, return that command instead'
+
+/** Only has the key by which RxJS finds the Observables of other libraries. */
+const interop = (source$: unknown) => ({ '@@observable': () => source$ })
+/** Fails with RxJS's refusal, because of a mistake in another function. */
+const otherMistake$ = of(1).pipe(mergeMap(() => 7 as never))
+
+const ACCEPTED: [string, () => unknown][] = [
+  ['a Set', () => new Set(['foo'])],
+  ['an iterator', () => ['foo'].values()],
+  ["a stream of Node's", () => Readable.from(['foo'])],
+  ['a ReadableStream', () => Readable.toWeb(Readable.from(['foo']))],
+  ['an object like an array', () => Object.create({ length: 1, 0: 'foo' }) as unknown],
+  ["an object with '@@observable'", () => Object.create(interop(of('foo'))) as unknown],
+]
+const FAILING: [string, () => unknown][] = [
+  ['an Observable', () => otherMistake$],
+  ["an object with '@@observable'", () => Object.create(interop(otherMistake$)) as unknown],
+]
+
+describe('the function of connect', () => {
+  let agent: SerfAgent
+  beforeAll(async () => void (agent = await SerfAgent.start({ name: 'web-1' })))
+  afterAll(() => agent.stop())
+
+  const connectWith = (use: (connection: Connection) => unknown) =>
+    connect({ port: agent.port }, use as (connection: Connection) => unknown[])
+
+  it.each<[string, () => unknown]>([
+    ['a Subscription', () => NEVER.subscribe()],
+    ['undefined', () => undefined],
+    ['null', () => null],
+    ['7', () => 7],
+    ['an object', () => ({ secret: 'key' })],
+  ])('fails with what to return if it returns %s, and the connection closes', async (named, result) => {
+    let given: Connection | undefined
+    const failed = valuesOf(connectWith((connection) => ((given = connection), result())))
+    await expect(failed).rejects.toStrictEqual(
+      new TypeError(
+        `the function of connect must return an Observable or a promise, not ${named}. ${ADVICE}`,
+      ),
+    )
+    expect(given?.closed).toBe(true)
+  })
+
+  it.each(ACCEPTED)('may return %s', async (_, result) => {
+    expect(await valuesOf(connectWith(result))).toEqual(['foo'])
+  })
+
+  it.each(FAILING)('keeps the error of %s that it returns', async (_, result) => {
+    await expect(valuesOf(connectWith(result))).rejects.toThrow("You provided '7'")
+  })
+
+  it('is named in the error of a command that outlasts it', async () => {
+    let query: Recording<unknown> | undefined
+    await valuesOf(connectWith((connection) => Promise.resolve((query = observe(connection.query('foo'))))))
+    await until('the query fails', () => query?.error)
+    expect(query?.error).toBeInstanceOf(ConnectionError)
+    expect(query?.error).toMatchObject({
+      code: 'CLOSED',
+      message: expect.stringMatching(/function of connect has ended.*return the command.*firstValueFrom/),
+    })
+  })
+
+  it.each<[string, (connection: Connection) => unknown]>([
+    ['returns the command', ({ members }) => Promise.resolve(members())],
+    ['awaits it with firstValueFrom', async ({ members }) => await firstValueFrom(members())],
+  ])('works if it %s, as that error advises', async (_, use) => {
+    expect(await valueOf(connectWith(use))).toMatchObject([{ name: 'web-1' }])
+  })
+})
+
+describe('the function of respond', () => {
+  async function answerOf(project: () => unknown): Promise<unknown> {
+    const stdout = new PassThrough({ encoding: 'utf8' })
+    const env = { SERF_EVENT: 'query', SERF_QUERY_NAME: 'count' }
+    await valuesOf(events({ env, stdin: '', stdout }).pipe(respond(project as () => string)))
+    return stdout.read()
+  }
+
+  it.each<[string, () => unknown]>([
+    ['a Subscription', () => NEVER.subscribe()],
+    ['[object Date]', () => new Date()],
+  ])('fails with what to return if it returns %s', async (named, result) => {
+    await expect(answerOf(result)).rejects.toStrictEqual(
+      new TypeError(
+        `the function of respond must return a string, bytes, a promise or an Observable, not ${named}. ${ADVICE}`,
+      ),
+    )
+  })
+
+  it('fails with what to return if it resolves with a Subscription', async () => {
+    await expect(answerOf(() => Promise.resolve(NEVER.subscribe()))).rejects.toThrow(
+      'must be a string or a Uint8Array, not a Subscription',
+    )
+  })
+
+  it.each(ACCEPTED)('may return %s', async (_, result) => {
+    expect(await answerOf(result)).toBe('foo')
+  })
+
+  it.each(FAILING)('keeps the error of %s that it returns', async (_, result) => {
+    await expect(answerOf(result)).rejects.toThrow("You provided '7'")
+  })
+
+  it("may return an object with '@@observable' after Symbol.observable has been defined", async () => {
+    Object.defineProperty(Symbol, 'observable', { value: Symbol('observable'), configurable: true })
+    try {
+      expect(await answerOf(() => Object.create(interop(of('foo'))) as unknown)).toBe('foo')
+    } finally {
+      Reflect.deleteProperty(Symbol, 'observable')
+    }
+  })
+})
