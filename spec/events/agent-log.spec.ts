@@ -1,6 +1,6 @@
 import { connect as dial, type Socket } from 'node:net'
 import { type Connection, createClient, type LogLevel } from 'serfx'
-import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
+import { type Agent, agentKinds, serfAgent, stopAll } from '../support/agents/agents'
 import { listening, observe, type Recording } from '../support/observe/recording'
 import { refusalOf } from '../support/observe/failure'
 import { opened } from '../support/agents/opened'
@@ -125,4 +125,17 @@ describe.each(agentKinds)('monitor, on $kind', ({ start }) => {
       ),
     )
   })
+})
+
+it('monitor emits an entry with several lines as one value', async () => {
+  const agent = await serfAgent.start()
+  try {
+    using connection = await opened(agent)
+    using monitor = await listening(connection, connection.monitor('warn'))
+    await refusalOf(agent, connection.join('node/no host'))
+    const entry = await monitor.find('the failed join', (value) => value.includes('error joining'))
+    expect(entry).toMatch(/\[WARN\] .*\n[^]*no host/)
+  } finally {
+    await stopAll(agent)
+  }
 })
