@@ -228,3 +228,29 @@ it('the programs that show events and progress only deploy if the reader types t
     { Name: 'deploy', Payload: Buffer.from('v1'), Coalesce: false },
   ])
 })
+
+it('ask-load.mjs and single-query.mjs print the answer of answer-load.mjs', async () => {
+  await using agent = await SerfAgent.start({ name: 'web-1' })
+  await using answering = start(agent, save('answer-load.mjs'))
+  for (const name of ['ask-load.mjs', 'single-query.mjs']) {
+    // answer-load.mjs does not say when it has connected.
+    const result = await until(`${name} gets an answer`, async () => {
+      const ended = await start(agent, save(name)).ended
+      return ended.stdout === '' ? undefined : ended
+    })
+    expect(result).toEqual({ status: 0, stdout: expect.stringMatching(/^web-1 [\d.]+\n$/), stderr: '' })
+  }
+  expect(answering.output.stderr).toBe('')
+})
+
+it('explicit.mjs lists the members and ends, with auth() also if the agent has a key', async () => {
+  const listed = { status: 0, stdout: 'web-1 alive\n', stderr: '' }
+  await using open = await SerfAgent.start({ name: 'web-1' })
+  expect(await start(open, save('explicit.mjs')).ended).toEqual(listed)
+
+  await using locked = await SerfAgent.start({ name: 'web-1', authKey: 'key' })
+  const withAuth = (code: string) =>
+    `process.env.SERF_RPC_AUTH = 'key'\n` +
+    replaced(code, 'handshake())', 'handshake()); await firstValueFrom(connection.auth())')
+  expect(await start(locked, save('explicit.mjs', withAuth)).ended).toEqual(listed)
+})
