@@ -3,12 +3,13 @@ import { join } from 'node:path'
 import { pages } from '../support/run/snippets'
 
 const root = join(__dirname, '../..')
+const read = (file: string) => readFileSync(join(root, file), 'utf8')
+const contents = /^## Manual\n\n((?:\|.*\n)+)/m.exec(read('README.md'))?.[1] ?? ''
 
 test.each([
-  ['README.md', (page: string) => `* [${titleOf(page)}](${page})`],
-  ['typedoc.json', (page: string) => `"${page}"`],
-])('%s lists every page', (file, entryOf) => {
-  const text = readFileSync(join(root, file), 'utf8')
+  ['README.md', contents, (page: string) => `[${titleOf(page)}](${page})`],
+  ['typedoc.json', read('typedoc.json'), (page: string) => `"${page}"`],
+])('%s lists every page', (_, text, entryOf) => {
   const entries = pages(root)
     .filter((page) => page !== 'README.md')
     .map(entryOf)
@@ -16,5 +17,5 @@ test.each([
 })
 
 function titleOf(page: string): string | undefined {
-  return /^# (.+)/.exec(readFileSync(join(root, page), 'utf8'))?.[1]
+  return /^# (.+)/.exec(read(page))?.[1]
 }

@@ -4,11 +4,12 @@ import { join, posix } from 'node:path'
 const root = join(__dirname, '../..')
 const textOf = (page: string) => readFileSync(join(root, page), 'utf8')
 
-/** The pages in the README's contents. Those beside the README, such as the changelog, stand by themselves. */
+/** The pages in the README's table of contents. Those beside the README, such as the changelog, stand by themselves. */
 const contents = Array.from(
   textOf('README.md')
     .replace(/^[^]*^## Manual$/m, '')
-    .matchAll(/^\* \[(.+)\]\((.+\/.+)\)$/gm),
+    .replace(/^[^|].*/gm, '')
+    .matchAll(/\[([^\]]+)\]\(([^)]+\/[^)]+)\)/g),
   ([, title = '', page = '']) => ({ title, page }),
 )
 

@@ -3,7 +3,6 @@ import { allAlive, killAgent, serfMembers, startAgent, startCluster } from '../s
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { fromManual, withPathsOf } from '../support/hosts/manual'
-import { Network } from '../support/hosts/network'
 import { needs } from '../support/run/needs'
 
 const { it } = needs('linux')
@@ -25,17 +24,6 @@ async function answerOf(asking: Host, node: Host, name: string, payload: string)
       .subscribe(({ text }) => console.log(text))`)
   return (await program.succeeded()).join('\n')
 }
-
-it.concurrent("the README's second agent joins its first on one machine", async () => {
-  await using network = await Network.start(1)
-  const host = network.host(1)
-  const start = (command: string) => host.serf(...command.trim().split(' ').slice(1))
-  await start(fromManual('first-agent.sh')).printed('Serf agent running')
-  const follow = host.node(fromManual('follow.mjs'))
-  await follow.printed(`${host.name} alive`)
-  start(fromManual('second-agent.sh'))
-  await eventually(() => expect(follow.lines).toEqual([`${host.name} alive`, 'web-2 alive']))
-})
 
 it.concurrent('follow.mjs prints who joins, fails and leaves, as serf members does', async () => {
   await using network = await startCluster(2)

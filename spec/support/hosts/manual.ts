@@ -9,11 +9,9 @@ const root = join(__dirname, '../../..')
 /** For each piece of the manual that a spec runs, a text that only this piece contains, on whichever page it is. */
 const MARKS = {
   'follow.mjs': '// follow.mjs',
-  'first-agent.sh': 'serf agent -bind=127.0.0.1\n',
-  'second-agent.sh': 'serf agent -node=web-2',
   'answer.mjs': '// answer.mjs',
   'ask.mjs': '// ask.mjs',
-  'upcase.mjs': '// upcase.mjs',
+  'upcase.mjs': '#!/usr/bin/env node\n// upcase.mjs',
   'job-folder.sh': 'sudo install -d',
   'backup.mjs': '// backup.mjs',
   'install.mjs': '// install.mjs',
