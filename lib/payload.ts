@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { TextDecoder } from 'node:util' // jest's environment `jsdom` has no global one.
-import { isBytes, shown } from './support/arguments'
+import { isBytes, isSubscription, shown } from './support/arguments'
 
 /** The payload of an event, a query or a response. Strings are sent as UTF-8. */
 export type Payload = string | Uint8Array
@@ -21,12 +21,13 @@ export function payloadBytes(payload: Payload = ''): Buffer | null {
   return payload.length === 0 ? null : Buffer.from(payload as string)
 }
 
-const adviceFor = (payload: unknown): string =>
-  ['timeout', 'until', 'retries', 'parse', 'filterNodes', 'filterTags', 'coalesce'].some(
-    (option) => option in Object(payload),
-  )
+function adviceFor(payload: unknown): string {
+  if (isSubscription(payload)) return 'return the command instead of subscribing to it'
+  const options = ['timeout', 'until', 'retries', 'parse', 'filterNodes', 'filterTags', 'coalesce']
+  return options.some((option) => option in Object(payload))
     ? 'if these are options, write undefined before them'
     : 'write JSON.stringify(value)'
+}
 
 /** The text of a payload: UTF-8, or UTF-16 if it begins with a byte order mark, which is left out. */
 export function payloadText(payload: Buffer): string {

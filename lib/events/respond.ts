@@ -171,7 +171,7 @@ function inputOf(given: unknown): ObservableInput<unknown> {
     warnOnce('respond sends only the first value of a list. Return one string, such as JSON.stringify(list).')
   return convertedByRxjs(
     given,
-    'the function of respond must return a string, bytes, a promise or an Observable',
+    'the function of respond must return a string, a Uint8Array, a promise or an Observable',
   )
 }
 

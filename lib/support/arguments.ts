@@ -3,7 +3,7 @@
  * out of range. `what` names the argument in the message.
  */
 import { types } from 'node:util'
-import type { Subscribable } from 'rxjs'
+import type { Subscribable, Unsubscribable } from 'rxjs'
 import { warnOnce } from './warning'
 
 /** The longest time that a Node timer can hold, in ms. */
@@ -43,6 +43,11 @@ function canBeOptions(given: unknown): boolean {
 export const isSubscribable = (value: unknown): value is Subscribable<unknown> =>
   typeof (value as Partial<Subscribable<unknown>> | null | undefined)?.subscribe === 'function'
 
+/** Also recognises a Subscription of another copy of RxJS. */
+export const isSubscription = (value: unknown): boolean =>
+  typeof (value as Partial<Unsubscribable> | null | undefined)?.unsubscribe === 'function' &&
+  !isSubscribable(value)
+
 /** The arguments of a function that takes several names, without the index that `names.map(function)` adds. */
 export const withoutIndex = <T>(given: readonly T[]): readonly T[] =>
   given.filter((each, index) => index === 0 || (typeof given[1] !== 'number' && each !== undefined))
@@ -70,7 +75,7 @@ export function shown(value: unknown): string {
   if (typeof value === 'function') return 'a function'
   if (typeof value !== 'object' || value === null) return String(value)
   if (isSubscribable(value)) return 'an Observable'
-  if ('unsubscribe' in value && typeof value.unsubscribe === 'function') return 'a Subscription'
+  if (isSubscription(value)) return 'a Subscription'
   if (isPattern(value)) return 'a RegExp'
   return isPlainObject(value) ? 'an object' : Object.prototype.toString.call(value)
 }

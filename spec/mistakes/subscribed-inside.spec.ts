@@ -1,6 +1,6 @@
 import { PassThrough, Readable } from 'node:stream'
 import { firstValueFrom, mergeMap, NEVER, of } from 'rxjs'
-import { connect, type Connection, ConnectionError, respond } from 'serfx'
+import { connect, type Connection, ConnectionError, createClient, respond } from 'serfx'
 import { events } from 'serfx/handler'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { observe, type Recording } from '../support/observe/recording'
@@ -60,6 +60,15 @@ describe('the function of connect', () => {
     await expect(valuesOf(connectWith(result))).rejects.toThrow("You provided '7'")
   })
 
+  it('is not the only cause in the error of a command that is unsubscribed', async () => {
+    let query: Recording<unknown> | undefined
+    const running = observe(connectWith((connection) => ((query = observe(connection.query('foo'))), NEVER)))
+    await until('the function has run', () => query)
+    running.unsubscribe()
+    await until('the query fails', () => query?.error)
+    expect(query?.error).toMatchObject({ code: 'CLOSED', message: expect.stringContaining('unsubscribed') })
+  })
+
   it('is named in the error of a command that outlasts it', async () => {
     let query: Recording<unknown> | undefined
     await valuesOf(connectWith((connection) => Promise.resolve((query = observe(connection.query('foo'))))))
@@ -93,7 +102,7 @@ describe('the function of respond', () => {
   ])('fails with what to return if it returns %s', async (named, result) => {
     await expect(answerOf(result)).rejects.toStrictEqual(
       new TypeError(
-        `the function of respond must return a string, bytes, a promise or an Observable, not ${named}. ${ADVICE}`,
+        `the function of respond must return a string, a Uint8Array, a promise or an Observable, not ${named}. ${ADVICE}`,
       ),
     )
   })
@@ -120,4 +129,17 @@ describe('the function of respond', () => {
       Reflect.deleteProperty(Symbol, 'observable')
     }
   })
+})
+
+it('respond in a program says what to return if an async function returns a Subscription', async () => {
+  await using agent = await SerfAgent.start()
+  using client = createClient({ port: agent.port })
+  const subscribing = () => Promise.resolve(client.members().subscribe() as never)
+  using answering = observe(client.stream('query:count').pipe(respond(subscribing)))
+  await valuesOf(client.query('count', '', { timeout: 100 }))
+  expect((await answering.ends()).error).toStrictEqual(
+    new TypeError(
+      'a payload must be a string or a Uint8Array, not a Subscription: return the command instead of subscribing to it',
+    ),
+  )
 })
