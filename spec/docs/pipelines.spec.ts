@@ -195,3 +195,20 @@ it("the page's shared result asks once, for early and late subscribers", async (
   await using program = start(agent, '--input-type=module', '--eval', code)
   expect(await program.ended).toEqual({ status: 0, stdout: '1 1 1\n', stderr: '' })
 })
+
+it('poll.mjs with share() gives each round to all its subscribers', async () => {
+  await using agent = await SerfAgent.start({ name: 'web-1' })
+  let asked = 0
+  await answerLoad(agent, () => String(++asked))
+  const shared = (code: string) =>
+    `import { share } from 'rxjs'\n` +
+    replaced(
+      replaced(code, '10_000', '100'),
+      'takeUntil(client.draining$)',
+      `takeUntil(client.draining$), share(),
+       (poll$) => (poll$.subscribe(({ values }) => console.log('also', values.get('web-1').text)), poll$)`,
+    )
+  await using program = start(agent, save('poll.mjs', shared))
+  await program.printed('web-1 2\n')
+  expect(program.output.stdout).toMatch(/^also 1\nweb-1 1\nalso 2\nweb-1 2\n/)
+})
