@@ -68,7 +68,7 @@ export const STREAM_PROMISES: ManualPromise[] = [
     },
   },
   {
-    says: "Emits the agent's log line by line",
+    says: "Emits each entry of the agent's log",
     atEnd({ uses }) {
       for (const { values } of only('monitor', uses)) {
         const lines = (values as string[]).filter((line) => line.includes('] line '))
