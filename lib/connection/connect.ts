@@ -35,7 +35,7 @@ export function connect<T>(
  * Connects to the default agent, and emits the values of the Observable or promise that `use` returns. The connection
  * closes when that ends or you unsubscribe. Nothing happens until you subscribe, and each subscription opens its own
  * connection. It fails for the same reasons as `connect()`, and with any error from `use`. Return a command from `use`
- * instead of subscribing to it there, which fails with a TypeError.
+ * instead of subscribing to it there.
  * @example
  * connect((connection) => connection.members()).subscribe((members) => console.table(members))
  */
