@@ -72,9 +72,9 @@ function connectionLost(address: string, cause: unknown, answered: boolean): Con
 
 export function connectionClosed(address: string): ConnectionError {
   return new ConnectionError(
-    `the connection to ${address} was closed by close(), or because connect() has ended or was unsubscribed; ` +
-      `open a new one. If the function of connect has ended before this command, return the command from it, ` +
-      `or await it with firstValueFrom(…)`,
+    `the connection to ${address} was closed by close(), or because connect() has ended or was unsubscribed. ` +
+      `Let the command finish first: await it with firstValueFrom(…), or return it from the function of connect. ` +
+      `Later commands need a new connection`,
     'CLOSED',
     address,
   )

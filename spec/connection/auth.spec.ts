@@ -79,6 +79,18 @@ describe.each(agentKinds)('auth, on $kind', ({ start }) => {
     expect(refusal.message).not.toContain(KEY)
   })
 
+  it('is named in the error of a connection that has the key, but has not sent it', async () => {
+    using connection = await greeted(locked, KEY)
+
+    const refusal = await refusalOf(locked, connection.members())
+
+    expect(refusal.code).toBe('AUTH_REQUIRED')
+    expect(refusal.message).toContain('await firstValueFrom(connection.auth()) after the handshake')
+    expect(refusal.message).not.toContain(KEY)
+    await valueOf(connection.auth())
+    expect(await valueOf(connection.members())).toMatchObject([{ name: 'locked' }])
+  })
+
   it.each(others)('comes before %s: without it the agent refuses, and goes on', async (command, run) => {
     using connection = await greeted(locked)
 

@@ -51,6 +51,23 @@ describe('closing', () => {
     expect(peer.commands).not.toContain('stop')
   })
 
+  it('advises to await a command that it has interrupted', async () => {
+    const { connection } = await ready()
+    const interrupted = observe(connection.members())
+    connection.close()
+    expect(interrupted.error).toBeInstanceOf(ConnectionError)
+    expect(interrupted.error).toMatchObject({
+      code: 'CLOSED',
+      message: expect.stringContaining('Let the command finish first: await it with firstValueFrom(…)'),
+    })
+  })
+
+  it('advises a new connection for a later command', async () => {
+    const { connection } = await ready()
+    connection.close()
+    expect((await failureOf(connection.members())).message).toContain('need a new connection')
+  })
+
   it('completes what has no end of its own, whether the agent has agreed to it or not', async () => {
     const { peer, connection } = await ready()
     const accepted = observe<unknown>(connection.stream())

@@ -76,7 +76,9 @@ describe('the function of connect', () => {
     expect(query?.error).toBeInstanceOf(ConnectionError)
     expect(query?.error).toMatchObject({
       code: 'CLOSED',
-      message: expect.stringMatching(/function of connect has ended.*return the command.*firstValueFrom/),
+      message: expect.stringMatching(
+        /connect\(\) has ended.*firstValueFrom.*return it from the function of connect/,
+      ),
     })
   })
 
