@@ -4,7 +4,7 @@ import { type Client, createClient, respond } from 'serfx'
 import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
-import { replaced } from '../support/hosts/manual'
+import { fromManual, pastedTogether, replaced } from '../support/hosts/manual'
 import { listening, observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { folder, save, start } from '../support/run/manual-program'
@@ -56,6 +56,23 @@ it('first-answers.mjs prints an answer, and ends long before the deadline', asyn
   expect(result).toEqual({ status: 0, stdout: 'web-1 0.7\n', stderr: '' })
 })
 
+it("first-answers.mjs gets an answer after the default deadline with its page's timeout", async () => {
+  await using agent = await SerfAgent.start({ name: 'web-1' })
+  using connection = await opened(agent)
+  using queries = await listening(connection, connection.stream('query:load'))
+  const call = page.split('`').find((code) => code.startsWith("query('load'")) ?? ''
+  // Only the query's own deadline may end the program.
+  const patient = (code: string) => replaced(code, '2_000', '3_600_000')
+  const withTimeout = (code: string) =>
+    replaced(patient(code), "query('load')", replaced(call, '10_000', '3_600_000'))
+  await using waiting = start(agent, save('first-answers.mjs', withTimeout))
+  await queries.reaches(1)
+  await using withoutTimeout = start(agent, save('first-answers.mjs', patient))
+  expect(await withoutTimeout.ended).toEqual({ status: 0, stdout: '', stderr: '' })
+  for (const query of queries.values.slice(0, 1)) await valueOf(query.respond('0.7'))
+  await expect(waiting.printed('web-1 0.7\n')).resolves.toBe(true)
+})
+
 it.each(["stream('user:deployed')", "monitor('err')"])('first-answers.mjs also ends a %s', async (call) => {
   await using agent = await SerfAgent.start()
   const other = (code: string) => replaced(code, "query('load')", call)
@@ -93,13 +110,23 @@ describe('batches.mjs', () => {
     expect([linesOf('running.log'), program.child.exitCode]).toEqual(['v1\nv2\nv3\n', null])
   })
 
-  const swapped = (code: string) =>
-    replaced(replaced(code, 'takeUntil(stop$),', ''), 'filter((', 'takeUntil(stop$), filter((')
+  const asPasted = (code: string) => code
+  const besideStream = (code: string) => `${code}client.stream('query:load').subscribe()`
+  const besidePoll = (code: string) => pastedTogether(code, fromManual('poll.mjs'))
+  const withoutLastLine = (code: string) => code.replace(/.*\n$/, '')
+  /** Ends the stream with `takeUntil`, in front of this operator, instead of `drain`. */
+  const takeUntilBefore = (operator: string) => (code: string) =>
+    `import { fromEvent, takeUntil } from 'rxjs'\n` +
+    replaced(withoutLastLine(code), `${operator}(`, `takeUntil(fromEvent(process, 'SIGTERM')), ${operator}(`)
 
   needs('unix').it.each([
-    ['writes the last batch at SIGTERM', 'SIGTERM', (code: string) => code, 'v1\nv2\n'],
-    ['writes the last batch at SIGINT', 'SIGINT', (code: string) => code, 'v1\nv2\n'],
-    ['loses it with takeUntil after bufferTime', 'SIGTERM', swapped, ''],
+    ['writes the last batch at SIGTERM', 'SIGTERM', asPasted, 'v1\nv2\n'],
+    ['writes the last batch at SIGINT', 'SIGINT', asPasted, 'v1\nv2\n'],
+    ['writes it and ends beside another stream', 'SIGTERM', besideStream, 'v1\nv2\n'],
+    ['writes it and ends beside a poll at SIGTERM', 'SIGTERM', besidePoll, 'v1\nv2\n'],
+    ['writes it and ends beside a poll at SIGINT', 'SIGINT', besidePoll, 'v1\nv2\n'],
+    ['writes it with takeUntil before bufferTime', 'SIGTERM', takeUntilBefore('bufferTime'), 'v1\nv2\n'],
+    ['loses it with takeUntil after bufferTime', 'SIGTERM', takeUntilBefore('filter'), ''],
   ] as const)('%s', async (title, signal, edit, expected) => {
     await using agent = await SerfAgent.start()
     const slow = (code: string) => edit(writing(title, '3_600_000')(code))
@@ -108,6 +135,45 @@ describe('batches.mjs', () => {
     await program.logged('got v2')
     program.child.kill(signal)
     expect([(await program.ended).status, linesOf(title)]).toEqual([0, expected])
+  })
+
+  needs('unix').it('writes the last batch if SIGINT comes twice, as under npm', async () => {
+    await using agent = await SerfAgent.start()
+    // The second signal arrives just before the write.
+    const twice = (code: string) =>
+      replaced(
+        writing('twice.log', '3_600_000')(code),
+        '=> appendFile(',
+        "=> process.kill(process.pid, 'SIGINT') && appendFile(",
+      )
+    await using program = await streaming(agent, 'batches.mjs', twice)
+    await deployed(agent, 'v1')
+    await program.logged('got v1')
+    program.child.kill('SIGINT')
+    expect([(await program.ended).status, linesOf('twice.log')]).toEqual([0, 'v1\n'])
+  })
+
+  needs('unix').it('without its last line, also writes the events during a graceful shutdown', async () => {
+    await using agent = await SerfAgent.start()
+    const onLoopback = replaced(
+      fromManual('graceful-shutdown.mjs'),
+      'Number(process.env.PORT || 8080)',
+      "0, '127.0.0.1'",
+    )
+    // The pause lasts until the spec closes stdin.
+    const pause = "defer(() => (console.error('pausing'), once(process.stdin.resume(), 'end')))"
+    const service = (code: string) =>
+      pastedTogether(
+        replaced(onLoopback, 'timer(10_000)', pause),
+        withoutLastLine(writing('graceful.log', '3_600_000')(code)),
+      )
+    await using program = await streaming(agent, 'batches.mjs', service)
+    program.child.kill('SIGTERM')
+    await program.logged('pausing')
+    await deployed(agent, 'v1')
+    await program.logged('got v1')
+    program.child.stdin.end()
+    expect([(await program.ended).status, linesOf('graceful.log')]).toEqual([0, 'v1\n'])
   })
 })
 

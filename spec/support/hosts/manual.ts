@@ -11,6 +11,7 @@ const MARKS = {
   'follow.mjs': '// follow.mjs',
   'answer.mjs': '// answer.mjs',
   'ask.mjs': '// ask.mjs',
+  'poll.mjs': '// poll.mjs',
   'upcase.mjs': '#!/usr/bin/env node\n// upcase.mjs',
   'job-folder.sh': 'sudo install -d',
   'backup.mjs': '// backup.mjs',
