@@ -1,5 +1,6 @@
-import { readFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Child, Environment } from '../support/hosts/child'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { Network } from '../support/hosts/network'
@@ -9,66 +10,169 @@ const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 
-const readme = readFileSync(join(__dirname, '../../README.md'), 'utf8')
-const blocks = (language: string): string[] =>
+const root = join(__dirname, '../..')
+const read = (page: string): string => readFileSync(join(root, page), 'utf8')
+const blocks = (page: string, language: string): string[] =>
   Array.from(
-    readme.matchAll(new RegExp(`^\`\`\`${language}\\b.*\\n([^]*?)^\`\`\`$`, 'gm')),
+    page.matchAll(new RegExp(`^\`\`\`${language}\\b.*\\n([^]*?)^\`\`\`$`, 'gm')),
     ([, code = '']) => code,
   )
+const agentsOf = (page: string): string[] =>
+  blocks(page, 'sh').filter((code) => code.startsWith('serf agent '))
 
-const [firstAgent = '', secondAgent = '', event = ''] = blocks('sh').filter((code) =>
-  code.startsWith('serf '),
-)
-const [followOutput, queryOutput] = blocks('console')
+const readme = read('README.md')
+const gettingStarted = read('docs/getting-started.md')
+const [plainAgent = '', agentWithScript = ''] = agentsOf(readme)
+const [secondAgent = ''] = agentsOf(gettingStarted)
+
+/** Returns a command or an output that the README has in its text. */
+function quoted(text: string): string {
+  expect(readme).toContain(`\`${text}\``)
+  return text
+}
 
 /** Runs a line in the shell, as a reader does. */
-const typeInto = (host: Host, line: string) =>
+const typeInto = (host: Host, line: string, env: Environment = {}): Child =>
   host.run(['sh', '-c', `exec ${line.replace(/^serf/, '"$SERF"')}`], {
     SERF: process.env['SERF_BIN'] ?? 'serf',
+    npm_config_update_notifier: 'false',
+    ...env,
   })
 
-/** Saves each program under the name in its first line, and starts the first agent. */
-async function begin(host: Host) {
-  for (const code of blocks('js')) host.write(/^\/\/ (\S+)\n/.exec(code)?.[1] ?? '', code)
-  const agent = typeInto(host, firstAgent)
+/** Installs zod and tsx, and saves each program under the name in its first line. */
+function saveProject(host: Host): void {
+  quoted('npm install zod tsx')
+  mkdirSync(join(host.folder, 'node_modules/.bin'), { recursive: true })
+  for (const name of ['zod', 'tsx', '.bin/tsx'])
+    symlinkSync(join(root, 'node_modules', name), join(host.folder, 'node_modules', name))
+  for (const code of blocks(readme, '[jt]s')) host.write(/^\/\/ (\S+)\n/.exec(code)?.[1] ?? '', code)
+}
+
+async function startAgent(host: Host, line: string): Promise<Child> {
+  const agent = typeInto(host, line)
   await agent.printed('Serf agent running')
   return agent
 }
 
-it('the README starts its agents with lines that also work in cmd', () => {
-  for (const line of [firstAgent, secondAgent]) expect(line).toMatch(/^serf agent [^'\\\n]+\n$/)
+async function stopAgent(agent: Child): Promise<void> {
+  agent.signal('SIGINT')
+  await agent.ended()
+}
+
+/** Repeats a line until it prints this, because the program on the other side does not say when it has connected. */
+const expectOutput = (host: Host, line: string, output: RegExp): Promise<void> =>
+  eventually(async () => expect((await typeInto(host, line).succeeded()).join('\n')).toMatch(output))
+
+it('the lines that start agents also work in cmd', () => {
+  for (const line of [plainAgent, agentWithScript, secondAgent])
+    expect(line).toMatch(/^serf agent [^'\\\n]+\n$/)
 })
 
-it.concurrent('the README prints what it shows, from top to bottom', async () => {
+it('answer-load.mjs is the same program in the README and in the manual', () => {
+  const programsOf = (page: string) =>
+    blocks(page, 'js').filter((code) => code.startsWith('// answer-load.mjs'))
+  expect(programsOf(readme)).toHaveLength(1)
+  expect(programsOf(readme)).toEqual(programsOf(read('docs/queries.md')))
+})
+
+it.concurrent(
+  'the README prints what it shows, from top to bottom, and then a second agent joins',
+  async () => {
+    await using network = await Network.start(1)
+    const host = network.host(1)
+    saveProject(host)
+
+    const simulated = typeInto(host, 'node simulated.mjs', { SERF_RPC_AUTH: 'the key of another agent' })
+    expect(await simulated.succeeded()).toEqual(['web-2 greets Ada'])
+
+    let agent = await startAgent(host, plainAgent)
+    const follow = typeInto(host, quoted('node follow.mjs'))
+    await follow.printed(quoted('web-1 alive'))
+
+    const answerLoad = typeInto(host, 'node answer-load.mjs')
+    const printLoad = () => expectOutput(host, 'node print-load.mjs', /^web-1 [\d.]+$/)
+    await printLoad()
+
+    const purge = typeInto(host, quoted('npx tsx purge.mts'))
+    async function changePage(): Promise<void> {
+      const before = purge.lines.length
+      await eventually(async () => {
+        await typeInto(host, 'node page-changed.mjs').succeeded()
+        expect(purge.lines.length).toBeGreaterThan(before)
+      })
+    }
+    await changePage()
+
+    const hello = typeInto(host, 'node hello.mjs')
+    const call = () => expectOutput(host, 'node call.mjs', /^hello$/)
+    await call()
+
+    await stopAgent(agent)
+    agent = await startAgent(host, agentWithScript)
+    await expectOutput(host, quoted('serf query upcase foo'), /^Response from 'web-1': FOO$/m)
+    for (const reconnected of [printLoad, changePage, call]) await reconnected()
+
+    await stopAgent(agent)
+    agent = await startAgent(host, plainAgent)
+    await call()
+
+    const second = await startAgent(host, secondAgent)
+    await follow.printed('web-2 alive\n')
+    await stopAgent(second)
+    await follow.printed('web-2 left\n')
+
+    const ofWeb2 = follow.lines.filter((line) => line.startsWith('web-2') && line !== 'web-2 leaving')
+    expect(ofWeb2).toEqual(['web-2 alive', 'web-2 left'])
+    for (const line of ofWeb2) expect(gettingStarted).toContain(`\`${line}\``)
+    expect([...new Set(purge.lines)]).toEqual([quoted('purging /cart')])
+    for (const { status, stderr } of [agent, follow, answerLoad, purge, hello])
+      expect({ status, stderr }).toEqual({ status: undefined, stderr: '' })
+  },
+)
+
+it.concurrent('follow.mjs prints the lines below it if web-2 crashes', async () => {
   await using network = await Network.start(1)
   const host = network.host(1)
-  const first = await begin(host)
+  saveProject(host)
+  await startAgent(host, plainAgent)
   const follow = typeInto(host, 'node follow.mjs')
   await follow.printed('web-1 alive')
-
-  const second = typeInto(host, secondAgent)
+  const second = await startAgent(host, secondAgent)
   await follow.printed('web-2 alive')
-  // On a busy machine, the script can miss the query's deadline.
-  await eventually(async () => {
-    const query = typeInto(host, 'node query.mjs')
-    await query.succeeded()
-    expect(query.stdout).toBe(queryOutput)
-  })
-  second.signal('SIGINT')
-  await follow.printed('web-2 left\n')
+  second.signal('SIGKILL')
+  await follow.printed('web-2 failed\n')
+  expect([follow.stdout]).toEqual(blocks(readme, 'console'))
+})
 
-  const versions = typeInto(host, 'node versions.mjs')
-  // versions.mjs does not say when it has connected.
+it.concurrent('purge.mts skips a bad payload and another site, and goes on', async () => {
+  await using network = await Network.start(1)
+  const host = network.host(1)
+  saveProject(host)
+  await startAgent(host, plainAgent)
+  const purge = typeInto(host, 'npx tsx purge.mts')
+  const send = (payload: string) => host.serf('event', '-coalesce=false', 'page-changed', payload).succeeded()
   await eventually(async () => {
-    await typeInto(host, event).succeeded()
-    expect(versions.lines).not.toEqual([])
+    await send('{"site":"shop","path":"/first"}')
+    expect(purge.lines).not.toEqual([])
   })
-  await typeInto(host, event).succeeded()
-  await typeInto(host, event.replace('v1', 'v2')).succeeded()
-  await versions.printed('v2\n')
-  expect(versions.lines).toEqual(['now on v1', 'now on v2'])
-  expect(readme).toContain('`now on v1`')
+  await send('not JSON')
+  await send('{"site":"blog","path":"/post"}')
+  await send('{"site":"shop","path":"/last"}')
+  await purge.printed('/last\n')
+  expect([...new Set(purge.lines)]).toEqual(['purging /first', 'purging /last'])
+})
 
-  expect(follow.stdout.replace('web-2 leaving\n', '')).toBe(followOutput)
-  expect([follow.stderr, versions.stderr, first.status]).toEqual(['', '', undefined])
+it.concurrent("the tag of hello.mjs stays after Ctrl-C, until the README's command removes it", async () => {
+  await using network = await Network.start(1)
+  const host = network.host(1)
+  saveProject(host)
+  await startAgent(host, plainAgent)
+  const hello = typeInto(host, 'node hello.mjs')
+  await expectOutput(host, 'node call.mjs', /^hello$/)
+  const tagged = () => host.serf('members', '-tag', 'example=hello').succeeded()
+  hello.signal('SIGINT')
+  await hello.ended()
+  expect(await tagged()).toEqual([expect.stringMatching(/^web-1 /)])
+  await typeInto(host, quoted('serf tags -delete example')).succeeded()
+  expect((await tagged()).join('')).toBe('')
 })
