@@ -69,7 +69,8 @@ it("first-answers.mjs gets an answer after the default deadline with its page's 
   await queries.reaches(1)
   await using withoutTimeout = start(agent, save('first-answers.mjs', patient))
   expect(await withoutTimeout.ended).toEqual({ status: 0, stdout: '', stderr: '' })
-  for (const query of queries.values.slice(0, 1)) await valueOf(query.respond('0.7'))
+  const [first] = queries.values
+  if (first) await valueOf(first.respond('0.7'))
   await expect(waiting.printed('web-1 0.7\n')).resolves.toBe(true)
 })
 

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Child, Environment } from '../support/hosts/child'
+import { startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { Network } from '../support/hosts/network'
@@ -41,7 +42,6 @@ const typeInto = (host: Host, line: string, env: Environment = {}): Child =>
 
 /** Installs zod and tsx, and saves each program under the name in its first line. */
 function saveProject(host: Host): void {
-  quoted('npm install zod tsx')
   mkdirSync(join(host.folder, 'node_modules/.bin'), { recursive: true })
   for (const name of ['zod', 'tsx', '.bin/tsx'])
     symlinkSync(join(root, 'node_modules', name), join(host.folder, 'node_modules', name))
@@ -52,6 +52,14 @@ async function startAgent(host: Host, line: string): Promise<Child> {
   const agent = typeInto(host, line)
   await agent.printed('Serf agent running')
   return agent
+}
+
+/** Saves the project and starts web-1 on the network's only host. */
+async function begin(network: Network): Promise<Host> {
+  const host = network.host(1)
+  saveProject(host)
+  await startAgent(host, plainAgent)
+  return host
 }
 
 async function stopAgent(agent: Child): Promise<void> {
@@ -66,6 +74,15 @@ const expectOutput = (host: Host, line: string, output: RegExp): Promise<void> =
 it('the lines that start agents also work in cmd', () => {
   for (const line of [plainAgent, agentWithScript, secondAgent])
     expect(line).toMatch(/^serf agent [^'\\\n]+\n$/)
+})
+
+it.each([
+  ['what the demo installs', /As root[^.]*installs Serf/, 'npm run demo'],
+  ['what the tests install', /As root[^.]*install Serf, HAProxy/, 'npm test'],
+  ["that an agent's scripts can crash it", /#scripts-and-streams/, '.stream('],
+])('the README says beforehand %s', (_, warning, line) => {
+  expect(readme).toContain(line)
+  expect(readme.slice(0, readme.indexOf(line))).toMatch(warning)
 })
 
 it('answer-load.mjs is the same program in the README and in the manual', () => {
@@ -84,6 +101,7 @@ it.concurrent(
 
     const simulated = typeInto(host, 'node simulated.mjs', { SERF_RPC_AUTH: 'the key of another agent' })
     expect(await simulated.succeeded()).toEqual(['web-2 greets Ada'])
+    expect(readme).toContain(`// ${simulated.stdout}`)
 
     let agent = await startAgent(host, plainAgent)
     const follow = typeInto(host, quoted('node follow.mjs'))
@@ -93,6 +111,7 @@ it.concurrent(
     const printLoad = () => expectOutput(host, 'node print-load.mjs', /^web-1 [\d.]+$/)
     await printLoad()
 
+    expect(readme).toContain('`npm install zod tsx`')
     const purge = typeInto(host, quoted('npx tsx purge.mts'))
     async function changePage(): Promise<void> {
       const before = purge.lines.length
@@ -132,9 +151,7 @@ it.concurrent(
 
 it.concurrent('follow.mjs prints the lines below it if web-2 crashes', async () => {
   await using network = await Network.start(1)
-  const host = network.host(1)
-  saveProject(host)
-  await startAgent(host, plainAgent)
+  const host = await begin(network)
   const follow = typeInto(host, 'node follow.mjs')
   await follow.printed('web-1 alive')
   const second = await startAgent(host, secondAgent)
@@ -146,9 +163,7 @@ it.concurrent('follow.mjs prints the lines below it if web-2 crashes', async () 
 
 it.concurrent('purge.mts skips a bad payload and another site, and goes on', async () => {
   await using network = await Network.start(1)
-  const host = network.host(1)
-  saveProject(host)
-  await startAgent(host, plainAgent)
+  const host = await begin(network)
   const purge = typeInto(host, 'npx tsx purge.mts')
   const send = (payload: string) => host.serf('event', '-coalesce=false', 'page-changed', payload).succeeded()
   await eventually(async () => {
@@ -164,9 +179,7 @@ it.concurrent('purge.mts skips a bad payload and another site, and goes on', asy
 
 it.concurrent("the tag of hello.mjs stays after Ctrl-C, until the README's command removes it", async () => {
   await using network = await Network.start(1)
-  const host = network.host(1)
-  saveProject(host)
-  await startAgent(host, plainAgent)
+  const host = await begin(network)
   const hello = typeInto(host, 'node hello.mjs')
   await expectOutput(host, 'node call.mjs', /^hello$/)
   const tagged = () => host.serf('members', '-tag', 'example=hello').succeeded()
@@ -175,4 +188,19 @@ it.concurrent("the tag of hello.mjs stays after Ctrl-C, until the README's comma
   expect(await tagged()).toEqual([expect.stringMatching(/^web-1 /)])
   await typeInto(host, quoted('serf tags -delete example')).succeeded()
   expect((await tagged()).join('')).toBe('')
+})
+
+it.concurrent.each([4, 6] as const)("the README's programs reach another host over IPv%i", async (family) => {
+  await using network = await startCluster(2, { family })
+  const [here, there] = [network.host(1), network.host(2)]
+  for (const host of network.hosts) saveProject(host)
+  for (const name of ['answer-load.mjs', 'hello.mjs']) typeInto(there, `node ${name}`)
+  const purge = typeInto(there, 'npx tsx purge.mts')
+
+  await expectOutput(here, 'node print-load.mjs', new RegExp(`^${there.name} [\\d.]+$`))
+  await expectOutput(here, 'node call.mjs', /^hello$/)
+  await eventually(async () => {
+    await typeInto(here, 'node page-changed.mjs').succeeded()
+    expect(purge.lines).toContain('purging /cart')
+  })
 })
