@@ -2,7 +2,8 @@
  * Details that the `code` of an error does not give.
  * - `TOO_LARGE`: the payload is too large, or all tags of the node together are.
  * - `ALREADY_ANSWERED`: the node has answered the query before, or only a relayed copy of this answer has failed.
- * - `RECEIVED`, `NOT_RECEIVED`: whether the node that `ask` asked has received the query.
+ * - `RECEIVED`: the node has acknowledged the query of `ask`, but no response came in time.
+ * - `NOT_RECEIVED`: no ack came in time either. In both cases, the node may have run the query, or may still run it.
  */
 export type ErrorReason = 'TOO_LARGE' | 'ALREADY_ANSWERED' | 'RECEIVED' | 'NOT_RECEIVED'
 

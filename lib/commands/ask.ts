@@ -87,6 +87,7 @@ function noResponse(node: string, acked: boolean, timeout: number): SerfError {
   const message = acked
     ? `received the query, but no response came ${within}. Either nothing there answers this query, its handler ` +
       'failed or was too slow, the response was lost on the way, or the node has failed since'
-    : `did not acknowledge the query ${within}. A packet may have been lost, so ask again`
+    : `did not acknowledge the query ${within}. The node may have run the query, or may still run it, ` +
+      'so only ask again if that does no harm'
   return failure('NO_RESPONSE', `${shown(node)} ${message}`, acked ? 'RECEIVED' : 'NOT_RECEIVED')
 }

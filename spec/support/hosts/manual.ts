@@ -43,6 +43,8 @@ const MARKS = {
   'every-node.mjs': '// every-node.mjs',
   'check-backups.sh': 'every-node.mjs check',
   'rolling-restart.mjs': '// rolling-restart.mjs',
+  'answer-once.mjs': '// answer-once.mjs',
+  'ask-with-an-id.mjs': '// ask-with-an-id.mjs',
   'announce.mjs': '// announce.mjs',
   'rotate-key.mjs': '// rotate-key.mjs',
   'remove-old-keys.sh': 'serf keys -remove=',
