@@ -103,6 +103,23 @@ it.concurrent(
   },
 )
 
+it.concurrent('the key commands fail if a member is silent, but change the keyrings', async () => {
+  await using network = await startCluster(3)
+  const [here, key] = [network.host(1), newKey()]
+  await here.losePackets(100, network.host(3))
+  for (const [call, keyring] of [
+    [`installKey('${key}')`, [FIRST_KEY, key]],
+    [`useKey('${key}')`, [key, FIRST_KEY]],
+    [`removeKey('${FIRST_KEY}')`, [key]],
+  ] as const) {
+    const program = here.node(`
+      import { createClient } from 'serfx'
+      createClient().${call}.subscribe({ error: ({ code }) => console.log(code) })`)
+    expect(await program.succeeded()).toEqual(['AGENT_ERROR'])
+    await eventually(() => expect(network.hosts.map(keysOf)).toEqual([keyring, keyring, keyring]))
+  }
+})
+
 /** Starts three agents that have this many keys. With the long names of these hosts, an agent can list 18. */
 function startWithKeys(count: number): Promise<Network> {
   const keyring = JSON.stringify([FIRST_KEY, ...Array.from({ length: count - 1 }, newKey)])
