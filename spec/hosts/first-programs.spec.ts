@@ -1,5 +1,12 @@
 import { release, type } from 'node:os'
-import { allAlive, killAgent, serfMembers, startAgent, startCluster } from '../support/hosts/cluster'
+import {
+  allAlive,
+  killAgent,
+  serfMembers,
+  startAgent,
+  startCluster,
+  untilQueriesSent,
+} from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { fromManual, withPathsOf } from '../support/hosts/manual'
@@ -102,6 +109,7 @@ it.concurrent(
 
     expect(await send('restart')).toBe('success')
     await expectState({ status: 'running' })
+    await untilQueriesSent(here)
     await there.powerOff()
     await there.powerOn()
     await startAgent(network, there, config(there))

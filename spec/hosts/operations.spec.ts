@@ -12,6 +12,7 @@ import {
   startAgentAlone,
   startCluster,
   untilFailed,
+  untilQueriesSent,
 } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { runExample } from '../support/hosts/example'
@@ -195,9 +196,7 @@ it.concurrent(
     const joined = await joinWithCopy(network)
     await allAlive(network.hosts)
     // Once the queue is empty and a newer query has arrived, no old command is under way.
-    await eventually(async () => {
-      expect((await first.serf('info').succeeded()).join()).toContain('query_queue = 0')
-    })
+    await untilQueriesSent(first)
     await first.serf('query', '-timeout=100ms', 'newer').succeeded()
     await joined.printed('query: newer')
     expect(joined.stdout).not.toMatch(KEY_COMMAND)

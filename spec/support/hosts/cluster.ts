@@ -101,3 +101,11 @@ export async function allAlive(hosts: readonly Host[]): Promise<void> {
       assert.equal(absent.map(({ name }) => name).join(), '', `not alive for host ${host.number}`)
     })
 }
+
+/**
+ * Waits until this host's agent has stopped gossiping queries. Another agent that restarts sooner can run them again,
+ * because it has forgotten which it has seen (serf/serf.go, `handleQuery`).
+ */
+export function untilQueriesSent(host: Host): Promise<void> {
+  return eventually(async () => assert.match((await host.serf('info').succeeded()).join(), /query_queue = 0/))
+}
