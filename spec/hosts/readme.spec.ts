@@ -36,14 +36,13 @@ function quoted(text: string): string {
 const typeInto = (host: Host, line: string, env: Environment = {}): Child =>
   host.run(['sh', '-c', `exec ${line.replace(/^serf/, '"$SERF"')}`], {
     SERF: process.env['SERF_BIN'] ?? 'serf',
-    npm_config_update_notifier: 'false',
     ...env,
   })
 
 /** Installs zod and tsx, and saves each program under the name in its first line. */
 function saveProject(host: Host): void {
-  mkdirSync(join(host.folder, 'node_modules/.bin'), { recursive: true })
-  for (const name of ['zod', 'tsx', '.bin/tsx'])
+  mkdirSync(join(host.folder, 'node_modules'), { recursive: true })
+  for (const name of ['zod', 'tsx'])
     symlinkSync(join(root, 'node_modules', name), join(host.folder, 'node_modules', name))
   for (const code of blocks(readme, '[jt]s')) host.write(/^\/\/ (\S+)\n/.exec(code)?.[1] ?? '', code)
 }
@@ -112,7 +111,7 @@ it.concurrent(
     await printLoad()
 
     expect(readme).toContain('`npm install zod tsx`')
-    const purge = typeInto(host, quoted('npx tsx purge.mts'))
+    const purge = typeInto(host, quoted('node --import tsx purge.mts'))
     async function changePage(): Promise<void> {
       const before = purge.lines.length
       await eventually(async () => {
@@ -161,10 +160,10 @@ it.concurrent('follow.mjs prints the lines below it if web-2 crashes', async () 
   expect([follow.stdout]).toEqual(blocks(readme, 'console'))
 })
 
-it.concurrent('purge.mts skips a bad payload and another site, and goes on', async () => {
+it.concurrent('purge.mts skips a bad payload and another site, and goes on until SIGTERM', async () => {
   await using network = await Network.start(1)
   const host = await begin(network)
-  const purge = typeInto(host, 'npx tsx purge.mts')
+  const purge = typeInto(host, 'node --import tsx purge.mts')
   const send = (payload: string) => host.serf('event', '-coalesce=false', 'page-changed', payload).succeeded()
   await eventually(async () => {
     await send('{"site":"shop","path":"/first"}')
@@ -175,6 +174,8 @@ it.concurrent('purge.mts skips a bad payload and another site, and goes on', asy
   await send('{"site":"shop","path":"/last"}')
   await purge.printed('/last\n')
   expect([...new Set(purge.lines)]).toEqual(['purging /first', 'purging /last'])
+  purge.signal('SIGTERM')
+  await purge.ended()
 })
 
 it.concurrent("the tag of hello.mjs stays after Ctrl-C, until the README's command removes it", async () => {
@@ -195,7 +196,7 @@ it.concurrent.each([4, 6] as const)("the README's programs reach another host ov
   const [here, there] = [network.host(1), network.host(2)]
   for (const host of network.hosts) saveProject(host)
   for (const name of ['answer-load.mjs', 'hello.mjs']) typeInto(there, `node ${name}`)
-  const purge = typeInto(there, 'npx tsx purge.mts')
+  const purge = typeInto(there, 'node --import tsx purge.mts')
 
   await expectOutput(here, 'node print-load.mjs', new RegExp(`^${there.name} [\\d.]+$`))
   await expectOutput(here, 'node call.mjs', /^hello$/)
