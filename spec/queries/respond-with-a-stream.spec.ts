@@ -39,6 +39,22 @@ it.each<[string, () => unknown, string | undefined]>([
   expect(warnings.messages).toEqual([])
 })
 
+function* letters() {
+  yield* ['a', 'b']
+}
+
+async function* asyncLetters() {
+  for (const letter of letters()) yield await Promise.resolve(letter)
+}
+
+it.each([
+  ['a generator', letters],
+  ['an async generator', asyncLetters],
+])('respond sends the first value of %s, and all with Readable.from', async (_, generator) => {
+  expect(await answerOf(generator)).toBe('a')
+  expect(await answerOf(() => Readable.from(generator()))).toBe('ab')
+})
+
 it('respond stops reading a stream that is too large for an answer', async () => {
   const stream = Readable.from(endless())
   expect(await answerOf(() => stream)).toBe('TOO_LARGE')
