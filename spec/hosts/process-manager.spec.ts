@@ -75,7 +75,7 @@ const saveDraining = (host: Host, more = ''): string =>
 const saveExpress = (host: Host, more = ''): string => saveExpressService(host, `${SLOW_REQUEST}\n${more}`)
 
 describe.each(['SIGINT', 'SIGTERM'] as const)('as a worker that gets %s,', (signal) => {
-  it.concurrent('the short form with drain answers its last query, and ends by itself', async () => {
+  it.concurrent('the program of "Drain a client" answers its last query, and ends by itself', async () => {
     await using network = await startCluster(1)
     const host = network.host(1)
     const service = runAsWorker(host, saveDraining(host))
@@ -105,7 +105,7 @@ describe.each(['SIGINT', 'SIGTERM'] as const)('as a worker that gets %s,', (sign
 })
 
 it.concurrent.each([
-  ['the short form with drain', saveDraining],
+  ['the program of "Drain a client"', saveDraining],
   ['the Express service', saveExpress],
 ])('a second Ctrl-C ends %s, if a timer keeps it alive', async (_, save) => {
   await using network = await startCluster(1)
