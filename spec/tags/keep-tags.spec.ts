@@ -105,6 +105,16 @@ describe('keepTags, on a real agent', () => {
     expect(await tagsOf(observer)).toEqual({ zone: 'a', role: 'web' })
   })
 
+  it('takes new tags only until drain() begins', async () => {
+    const client = open()
+    const tags$ = new BehaviorSubject({ version: '1' })
+    await observe(client.keepTags(tags$)).reaches(1)
+    tags$.next({ version: '2' })
+    client.draining$.subscribe(() => tags$.next({ version: '3' }))
+    await valueOf(client.drain())
+    expect(await tagsOf(observer)).toEqual({ zone: 'a', version: '2' })
+  })
+
   it('removes its tags at drain() if until is draining$', async () => {
     const client = open()
     await keep(client, { role: 'web' }, client.draining$)
