@@ -1,125 +1,141 @@
-import { serfMembers, startCluster } from '../support/hosts/cluster'
+import { killAgent, startCluster } from '../support/hosts/cluster'
 import { SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { saveExpressService } from '../support/hosts/express'
+import type { Host } from '../support/hosts/host'
 import { fromManual, pastedTogether, replaced } from '../support/hosts/manual'
+import { BusyWorker, workerCode } from '../support/hosts/worker'
 import { needs } from '../support/run/needs'
 
 const { it, describe } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 
-/**
- * A worker that follows the advice of shutting-down.md. Its work ends as late as it can, whatever the speed of the
- * machine: the query after `drain` has begun, and the deployments and the check after `drain` has closed the client.
- */
-const WORKER = `
-import { setImmediate } from 'node:timers/promises'
-import { concatMap, exhaustMap, firstValueFrom, lastValueFrom, Subject, takeUntil, tap, timer } from 'rxjs'
-import { respond } from 'serfx'
+const VERSIONS = ['v1', 'v2', 'v3']
+const DEPLOYMENTS = VERSIONS.map((version) => `finished deploy ${version}`)
+const SIGNALS = "process.on('SIGTERM', finish).once('SIGINT', finish)"
 
-// Like a real pool, it keeps the process alive while it is open, and fails the work under way when it closes.
-const pool = {
-  sockets: setInterval(() => undefined, 1_000),
-  async save(name) {
-    await setImmediate()
-    if (this.closed) throw new Error('the pool is closed')
-    console.log('saved', name)
+const alone = (host: Host, code = workerCode()): string => host.write('worker.mjs', code)
+
+const withWorker = (service: string): string => pastedTogether(service, replaced(workerCode(), SIGNALS, ''))
+
+function inGracefulShutdown(host: Host): string {
+  const service = replaced(fromManual('graceful-shutdown.mjs'), 'timer(10_000)', 'timer(100)')
+  return host.write(
+    'main.mjs',
+    withWorker(replaced(service, 'client.drain({ timeout: 10_000 })', 'defer(finish)')),
+  )
+}
+
+function inExpress(host: Host): string {
+  const drain = 'server.close(() => client.drain({ timeout: 20_000 }).subscribe())'
+  return saveExpressService(host, '', (service) =>
+    withWorker(replaced(service, drain, 'server.close(finish)')),
+  )
+}
+
+function withExit(host: Host): string {
+  const exit = "process.on('SIGTERM', async () => { await finish(); process.exit() })"
+  return alone(host, replaced(workerCode(), SIGNALS, exit))
+}
+
+/** The pool could close too early only for the work that ends last, so each kind of work has its turn. */
+const ROUND_LAST = {
+  last: 'the round',
+  pool: ['finished status', ...DEPLOYMENTS, 'finished clean-up', 'closed'],
+  release: async (worker: BusyWorker) => {
+    await worker.releaseQuery()
+    await worker.releaseDeployments()
+    await worker.releaseRound()
   },
-  close() {
-    this.closed = true
-    clearInterval(this.sockets)
+}
+const DEPLOYMENT_LAST = {
+  last: 'a deployment',
+  pool: ['finished status', 'finished clean-up', ...DEPLOYMENTS, 'closed'],
+  release: async (worker: BusyWorker) => {
+    await worker.releaseQuery()
+    await worker.releaseRound()
+    await worker.releaseDeployments()
   },
 }
-
-const drained$ = new Subject()
-const drained = firstValueFrom(drained$)
-
-async function work(name) {
-  console.log('began', name)
-  await drained
-  await pool.save(name)
-  await firstValueFrom(secondClient.tags({ [name]: 'done' }))
-}
-
-async function answer() {
-  console.log('began query')
-  await firstValueFrom(client.draining$)
-  await pool.save('query')
-  return 'done'
-}
-
-const deployments$ = client.stream('user:deploy').pipe(
-  tap(({ text }) => console.log('got', text)),
-  concatMap(({ text }) => work(text)),
-)
-const checks$ = timer(0, 100).pipe(takeUntil(client.draining$), exhaustMap(() => work('check')))
-const done = [deployments$, checks$].map((pipeline$) => lastValueFrom(pipeline$, { defaultValue: undefined }))
-client.stream('query:slow').pipe(respond(answer)).subscribe()
-client.stats().subscribe(() => console.log('ready'))`
-
-const CALLBACK = `async () => {
-  drained$.next()
-  await Promise.all(done)
-  pool.close()
-  process.channel?.unref()
-}`
-
-/** Adds the worker to a program of the manual, with a second client that has the options of the first. */
-function withWorker(program: string, callback: string): string {
-  const withSecondClient = program.replace(/^const client = (.*)$/m, '$&\nconst secondClient = $1')
-  return pastedTogether(replaced(withSecondClient, callback, CALLBACK), WORKER)
-}
-
-/** Sends SIGTERM while a deployment, a check and a query are under way, and two more deployments wait. */
-async function stopDuringWork(code: string) {
-  await using network = await startCluster(1, { config: () => ({ tags: {} }) })
-  const host = network.host(1)
-  const worker = host.run([process.execPath, host.write('worker.mjs', code)])
-  await worker.printed('ready')
-  for (const version of ['v1', 'v2', 'v3']) {
-    await host.serf('event', '-coalesce=false', 'deploy', version).succeeded()
-    await worker.printed(`got ${version}`)
-  }
-  const asker = host.node(`
-    import { createClient } from 'serfx'
-    createClient().ask('${host.name}', 'slow', '', { timeout: 60_000 }).subscribe(({ text }) => console.log(text))`)
-  for (const name of ['v1', 'check', 'query']) await worker.printed(`began ${name}`)
-  worker.signal('SIGTERM')
-  return {
-    status: await worker.ended(),
-    stderr: worker.stderr,
-    saved: worker.stdout.match(/(?<=^saved ).*/gm)?.sort(),
-    answers: await asker.succeeded(),
-    tags: (await serfMembers(host))[0]?.tags,
-  }
+const QUERY_LAST = {
+  last: 'the query',
+  pool: [...DEPLOYMENTS, 'finished clean-up', 'finished status', 'closed'],
+  release: async (worker: BusyWorker) => {
+    await worker.releaseDeployments()
+    await worker.releaseRound()
+    await worker.releaseQuery()
+  },
 }
 
 describe.each([
-  ['the program of "Drain a client"', 'drain.mjs', '() => process.channel?.unref()'],
-  ['graceful-shutdown.mjs', 'graceful-shutdown.mjs', 'async () => process.channel?.unref()'],
-] as const)('at SIGTERM, a worker in %s', (_, name, callback) => {
-  const program = withWorker(fromManual(name), callback)
+  ['alone', alone],
+  ['in graceful-shutdown.mjs', inGracefulShutdown],
+  ['in the Express service', inExpress],
+  ['with process.exit after finish', withExit],
+])('at SIGTERM, worker.mjs %s', (_, save) => {
+  it.concurrent.each([ROUND_LAST, DEPLOYMENT_LAST, QUERY_LAST])(
+    'finishes its work, answers and reports, if $last ends last',
+    async ({ release, pool }) => {
+      await using network = await startCluster(1)
+      const host = network.host(1)
+      const worker = await BusyWorker.start(host, save(host))
+      await worker.terminate()
+      await release(worker)
+      expect(await worker.outcome()).toEqual({ status: 0, pool, errors: [] })
+      expect(await worker.asker.succeeded()).toEqual(['ok'])
+      expect(await worker.reports()).toEqual(VERSIONS)
+    },
+  )
+})
 
-  it.concurrent('finishes its events, check and query, sets their tags, and ends by itself', async () => {
-    expect(await stopDuringWork(program)).toEqual({
-      status: 0,
-      stderr: '',
-      saved: ['check', 'query', 'v1', 'v2', 'v3'],
-      answers: ['done'],
-      tags: { check: 'done', v1: 'done', v2: 'done', v3: 'done' },
-    })
+describe('worker.mjs finishes its work', () => {
+  it.concurrent('and closes its pool once, if it gets a second SIGTERM', async () => {
+    await using network = await startCluster(1)
+    const host = network.host(1)
+    const worker = await BusyWorker.start(host, alone(host))
+    await worker.terminate()
+    await worker.terminate()
+    await ROUND_LAST.release(worker)
+    expect(await worker.outcome()).toEqual({ status: 0, pool: ROUND_LAST.pool, errors: [] })
+    expect(await worker.asker.succeeded()).toEqual(['ok'])
+    expect(await worker.reports()).toEqual(VERSIONS)
   })
 
-  it.concurrent('fails with CLOSED if its work uses the first client', async () => {
-    const outcome = await stopDuringWork(replaced(program, 'secondClient.tags', 'client.tags'))
-    expect(outcome.status).toBe(1)
-    expect(outcome.stderr).toContain("code: 'CLOSED'")
-    expect(outcome.tags).toEqual({})
+  it.concurrent('and logs the TimeoutError, if the query outlasts the drain', async () => {
+    await using network = await startCluster(1)
+    const host = network.host(1)
+    const code = replaced(workerCode(), 'drain(client, 20_000)', 'drain(client, 100)')
+    const worker = await BusyWorker.start(host, alone(host, code))
+    await worker.terminate()
+    await worker.untilDrained()
+    await QUERY_LAST.release(worker)
+    const errors = [expect.stringMatching(/^TimeoutError: .*the answer to "status"/)]
+    expect(await worker.outcome()).toEqual({ status: 0, pool: QUERY_LAST.pool, errors })
+    expect(await worker.reports()).toEqual(VERSIONS)
   })
 
-  it.concurrent('loses its events and its check if the pool closes without awaiting done', async () => {
-    const outcome = await stopDuringWork(replaced(program, 'await Promise.all(done)', ''))
-    expect(outcome.status).toBe(1)
-    expect(outcome.stderr).toContain('Error: the pool is closed')
-    expect(outcome.saved).toEqual(['query'])
+  it.concurrent('and logs the failed reports, if the agent is gone', async () => {
+    await using network = await startCluster(1)
+    const host = network.host(1)
+    const worker = await BusyWorker.start(host, alone(host))
+    await killAgent(host)
+    await worker.program.printed('client: reconnecting')
+    await worker.terminate()
+    await DEPLOYMENT_LAST.release(worker)
+    const failed = (command: string): unknown => expect.stringContaining(`Error: ${command}: `)
+    const errors = [failed('respond'), ...VERSIONS.map(() => failed('event'))]
+    expect(await worker.outcome()).toEqual({ status: 0, pool: DEPLOYMENT_LAST.pool, errors })
+  })
+
+  it.concurrent('and logs the error of an earlier deployment that has failed', async () => {
+    await using network = await startCluster(1)
+    const host = network.host(1)
+    const worker = await BusyWorker.start(host, alone(host), ['broken'])
+    await worker.terminate()
+    await ROUND_LAST.release(worker)
+    const errors = ['Error: the release is broken']
+    expect(await worker.outcome()).toEqual({ status: 0, pool: ROUND_LAST.pool, errors })
+    expect(await worker.asker.succeeded()).toEqual(['ok'])
+    expect(await worker.reports()).toEqual(VERSIONS)
   })
 })

@@ -9,10 +9,10 @@ const EXPRESS = `
   export default () => ({ get: (path, route) => (routes[path] = route), listen: (...args) => server.listen(...args) })`
 
 /** Saves the manual's Express service with more code at its end, and returns its path. */
-export function saveExpressService(host: Host, more = ''): string {
+export function saveExpressService(host: Host, more = '', edit = (code: string) => code): string {
   host.write('package.json', '{ "type": "module" }')
   host.write('serf.js', fromManual('serf.js'))
   host.write('express.js', EXPRESS)
   const main = replaced(fromManual('express.mjs'), "'express'", "'./express.js'")
-  return host.write('main.mjs', main + more)
+  return host.write('main.mjs', edit(main + more))
 }
