@@ -83,6 +83,43 @@ it.each([
   expect(program.output.stderr).toBe('')
 })
 
+it.each([
+  ['stdout', `'node', ['-p', 'process.exitCode = 3; "inactive"']`, /^failed: inactive\n$/],
+  ['error, if it prints nothing', "'./no-such-program', []", /^failed: .*ENOENT/],
+])(
+  "disk.mjs with the error.stdout of its page answers with a failed command's %s",
+  async (_, command, answer) => {
+    const page = readFileSync(join(root, 'docs/queries.md'), 'utf8')
+    const advice = page.split('`').find((code) => code.startsWith('shorten(')) ?? ''
+    const edit = (code: string) =>
+      replaced(
+        replaced(code, "'df', ['-h', '/']", command),
+        'onError: shorten',
+        `onError: (error) => ${advice}`,
+      )
+    await using agent = await TestAgent.start({ queryTimeout: 20_000 })
+    await using program = start(agent, save('disk.mjs', edit))
+    await agent.streaming('query:disk')
+    expect((await agent.query('disk'))?.text).toMatch(answer)
+    expect(program.output.stderr).toBe('')
+  },
+)
+
+it('the signal ends a loop over iterate that waits for an event, and its stream', async () => {
+  const abortedFromStdin = `controller.signal
+    process.stdin.resume().on('end', () => controller.abort())`
+  const code = `const controller = new AbortController()
+    ${replaced(fromManual('iterate.mjs'), 'AbortSignal.timeout(500)', abortedFromStdin)}
+    console.log('ended')`
+  await using agent = await TestAgent.start()
+  await using program = start(agent, '--input-type=module', '--eval', code)
+  await deploy(agent, 'v1')
+  await program.printed('v1\n')
+  program.child.stdin.end()
+  // A stream that stayed open would keep the process alive.
+  expect(await program.ended).toEqual({ status: 0, stdout: 'v1\nended\n', stderr: '' })
+})
+
 it('newest-build.mjs skips old and repeated events', async () => {
   await using agent = await TestAgent.start()
   await using program = start(agent, save('newest-build.mjs'))
