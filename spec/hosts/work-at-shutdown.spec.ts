@@ -1,8 +1,9 @@
-import { killAgent, startCluster } from '../support/hosts/cluster'
-import { SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { killAgent, startAgent, startCluster } from '../support/hosts/cluster'
+import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { saveExpressService } from '../support/hosts/express'
 import type { Host } from '../support/hosts/host'
 import { fromManual, pastedTogether, replaced } from '../support/hosts/manual'
+import { Network } from '../support/hosts/network'
 import { BusyWorker, workerCode } from '../support/hosts/worker'
 import { needs } from '../support/run/needs'
 
@@ -122,9 +123,34 @@ describe('worker.mjs finishes its work', () => {
     await worker.program.printed('client: reconnecting')
     await worker.terminate()
     await DEPLOYMENT_LAST.release(worker)
-    const failed = (command: string): unknown => expect.stringContaining(`Error: ${command}: `)
-    const errors = [failed('respond'), ...VERSIONS.map(() => failed('event'))]
-    expect(await worker.outcome()).toEqual({ status: 0, pool: DEPLOYMENT_LAST.pool, errors })
+    const { errors, ...outcome } = await worker.outcome()
+    expect(outcome).toEqual({ status: 0, pool: DEPLOYMENT_LAST.pool })
+    // The answer fails too, and the drain can time out together with the reports.
+    expect(errors.filter((line) => line.includes('Error: event: '))).toHaveLength(VERSIONS.length)
+  })
+
+  it.concurrent('and sends its first reports before it exits, if the agent comes back late', async () => {
+    await using network = await startCluster(1)
+    const host = network.host(1)
+    const worker = await BusyWorker.start(host, withExit(host))
+    await worker.terminate()
+    await worker.releaseQuery()
+    await killAgent(host)
+    await worker.releaseRound()
+    await worker.releaseDeployments()
+    // A stream could reconnect too late for the reports.
+    const script = `user:deployed=cat >> ${host.write('reports', '')}`
+    await startAgent(network, host, { event_handlers: [script] })
+    expect(await worker.outcome()).toEqual({ status: 0, pool: DEPLOYMENT_LAST.pool, errors: [] })
+    await eventually(() => expect(host.read('reports')).toBe('v1\nv2\nv3\n'))
+  })
+
+  it.concurrent('and logs no error, if it has never had an agent', async () => {
+    await using network = await Network.start(1)
+    const worker = network.host(1).node(fromManual('worker.mjs') + "console.log('started')")
+    await worker.printed('started')
+    worker.signal('SIGTERM')
+    expect(await worker.succeeded()).toEqual(['started', 'finished clean-up', 'closed'])
   })
 
   it.concurrent('and logs the error of an earlier deployment that has failed', async () => {
