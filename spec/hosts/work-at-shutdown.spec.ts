@@ -1,4 +1,5 @@
-import { killAgent, startAgent, startCluster } from '../support/hosts/cluster'
+import { join } from 'node:path'
+import { killAgent, serfMembers, startAgent, startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { saveExpressService } from '../support/hosts/express'
 import type { Host } from '../support/hosts/host'
@@ -39,7 +40,7 @@ function withExit(host: Host): string {
   return alone(host, replaced(workerCode(), SIGNALS, exit))
 }
 
-/** The pool could close too early only for the work that ends last, so each kind of work has its turn. */
+// Each kind of work ends last once, which shows that the pool stays open for it.
 const ROUND_LAST = {
   last: 'the round',
   pool: ['finished status', ...DEPLOYMENTS, 'finished clean-up', 'closed'],
@@ -164,4 +165,43 @@ describe('worker.mjs finishes its work', () => {
     expect(await worker.asker.succeeded()).toEqual(['ok'])
     expect(await worker.reports()).toEqual(VERSIONS)
   })
+})
+
+it.concurrent('worker.mjs repeats its round, also after one has failed', async () => {
+  await using network = await startCluster(1)
+  const failing = "every(10, async () => { console.log('round'); throw new Error('no database') })"
+  const code = replaced(workerCode(), "every(60_000, () => pool.run('clean-up'))", failing)
+  const worker = network.host(1).node(code)
+  await worker.printed('listening')
+  await worker.printed('round\nround\n')
+  worker.signal('SIGTERM')
+  expect(await worker.ended()).toBe(0)
+  expect(worker.stderr).toContain('Error: no database')
+})
+
+it.concurrent(
+  'under a process manager, worker.mjs ends at SIGINT without waiting for the next round',
+  async () => {
+    await using network = await startCluster(1)
+    const host = network.host(1)
+    const file = alone(host, replaced(fromManual('worker.mjs'), '60_000', '3_600_000'))
+    const worker = host.run([process.execPath, join(__dirname, '../support/run/as-worker.mjs'), file])
+    await worker.printed('finished clean-up')
+    worker.signal('SIGINT')
+    expect(await worker.succeeded()).toEqual(['finished clean-up', 'closed'])
+  },
+)
+
+it.concurrent("reporter.keepTags sets the tag of worker.mjs's last deployment", async () => {
+  await using network = await startCluster(1, { config: () => ({ tags: {} }) })
+  const host = network.host(1)
+  const code = `${replaced(workerCode(), 'reporter.event(', 'tags$.next({ version: text }); reporter.event(')}
+    import { BehaviorSubject } from 'rxjs'
+    const tags$ = new BehaviorSubject({ version: 'v0' })
+    reporter.keepTags(tags$).subscribe()`
+  const worker = await BusyWorker.start(host, alone(host, code))
+  await worker.terminate()
+  await DEPLOYMENT_LAST.release(worker)
+  expect(await worker.outcome()).toEqual({ status: 0, pool: DEPLOYMENT_LAST.pool, errors: [] })
+  expect((await serfMembers(host))[0]?.tags).toEqual({ version: 'v3' })
 })
