@@ -56,6 +56,9 @@ const MARKS = {
   'web-servers.json': '/web-servers.mjs"',
   'start.sh': '# start.sh',
   'restart.spec.ts': 'agent.restart({ alone: true })',
+  'test-agent.test.mjs': "test('asks every node'",
+  'without-an-agent.test.ts': "jest.spyOn(client, 'members')",
+  'serf.mjs': '// serf.mjs',
   'serf.json': '"node_name": "web-1",',
   'serf.yaml': '# serf.yaml',
   'startup-probe.yaml': 'startupProbe:',
@@ -73,6 +76,16 @@ export function fromManual(name: keyof typeof MARKS): string {
       `${name}: ${found.length} code blocks contain ${MARKS[name]}. Correct the mark in ${__filename}`,
     )
   return code
+}
+
+/**
+ * Finds a piece of advice in the text of a page in docs/, whose line breaks count as spaces. Returns the pattern's first
+ * group, or else the whole match. Throws if the page no longer says it.
+ */
+export function fromPage(page: string, pattern: RegExp): string {
+  const match = pattern.exec(readFileSync(join(root, 'docs', page), 'utf8').replace(/\s+/g, ' '))
+  if (!match) throw new Error(`${page} has no text that matches ${String(pattern)}`)
+  return match[1] ?? match[0]
 }
 
 /** Saves a program of the manual on a host, and starts it with these arguments. */

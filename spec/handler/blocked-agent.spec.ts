@@ -1,0 +1,139 @@
+/** The advice of handlers.md against scripts that block their agent. */
+import { once } from 'node:events'
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { join } from 'node:path'
+import { SerfAgent } from '../support/agents/serf-agent'
+import { serf } from '../support/agents/serf-command'
+import { fromPage } from '../support/hosts/manual'
+import { ended, JobFolder } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
+import { packedFolder } from '../support/run/packed'
+import { until } from '../support/time/until'
+
+const DEADLINE = 60_000
+jest.setTimeout(3 * DEADLINE)
+
+interface Limit {
+  beforeCommand?: string
+  firstLine?: string
+}
+
+// They keep the page's 10 s, because a shorter limit could end a good run on a busy machine.
+const timeoutCommand = (): Limit => ({
+  beforeCommand: fromPage('handlers.md', /write `([^`]+)` before the command on Linux/),
+})
+const timer = (): Limit => ({ firstLine: fromPage('handlers.md', /begin the script with `([^`]+)`/) })
+
+/** Starts an agent that runs this script for the user event `deploy`. */
+function startAgent(script: string, { beforeCommand = '', firstLine = '' }: Limit = {}): Promise<SerfAgent> {
+  const cwd = mkdtempSync(join(packedFolder(), 'blocked-'))
+  writeFileSync(join(cwd, 'deploy.mjs'), `${firstLine}\n${script}`)
+  const command = `${beforeCommand} node deploy.mjs`.trim()
+  return SerfAgent.start({ cwd, config: { event_handlers: [`user:deploy=${command}`] } })
+}
+
+async function deploy(agent: SerfAgent, ...payloads: string[]): Promise<void> {
+  for (const payload of payloads) await serf(agent, 'event', '-coalesce=false', 'deploy', payload)
+}
+
+/** Waits until the agent logs that a script has failed. Returns the exit status of each that has. */
+async function failuresOf(agent: SerfAgent): Promise<number[]> {
+  const pattern = /(?<=\[ERR\] agent: Error invoking script .* exit status )\d+(?=\s)/g
+  return (await until('a script fails', () => agent.log.match(pattern), DEADLINE)).map(Number)
+}
+
+/** It confirms each version, but never replies to `frozen`. */
+async function startDatabase() {
+  const versions: string[] = []
+  const sockets: Socket[] = []
+  const server = createServer((socket) => {
+    sockets.push(socket)
+    socket.on('error', () => undefined)
+    socket.on('data', (version) => {
+      versions.push(String(version))
+      if (String(version) !== 'frozen') socket.write('ok')
+    })
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  return {
+    port: (server.address() as AddressInfo).port,
+    versions,
+    received: (version: string) => until(`${version} arrives`, () => versions.includes(version), DEADLINE),
+    [Symbol.dispose]() {
+      server.close()
+      for (const socket of sockets) socket.destroy()
+    },
+  }
+}
+
+function savingScript(port: number, place: 'at the top' | 'inside the function'): string {
+  const open = `const database = connect(${port}, '127.0.0.1')`
+  return `
+    import { once } from 'node:events'
+    import { connect } from 'node:net'
+    import { events$, ofUser, parse } from 'serfx/handler'
+    ${place === 'at the top' ? open : ''}
+    events$.pipe(ofUser('deploy'), parse(({ text }) => JSON.parse(text))).subscribe(async ({ data }) => {
+      ${place === 'inside the function' ? open : ''}
+      try {
+        database.write(data)
+        await once(database, 'data')
+      } finally {
+        database.end()
+      }
+    })`
+}
+
+it.concurrent('a script that connects inside its function fails at a bad payload, and ends', async () => {
+  expect(fromPage('handlers.md', /Open and close connections ([\w ]+)/)).toBe('inside your function')
+  using database = await startDatabase()
+  await using agent = await startAgent(savingScript(database.port, 'inside the function'))
+  await deploy(agent, '"v1"', 'not JSON', '"v2"')
+  await database.received('v2')
+  expect(database.versions).toEqual(['v1', 'v2'])
+  expect(await failuresOf(agent)).toEqual([1])
+})
+
+describe.each([
+  { name: 'the command timeout', limit: timeoutCommand, status: 124, it: needs('linux').it, jobs: 'linux' },
+  { name: 'a timer', limit: timer, status: 1, it, jobs: 'unix' },
+] as const)('$name as the time limit', ({ limit, status, it, jobs }) => {
+  // A good run that waited for the limit would fail too.
+  it.concurrent('ends a script whose database never replies, and no good run', async () => {
+    using database = await startDatabase()
+    await using agent = await startAgent(savingScript(database.port, 'inside the function'), limit())
+    await deploy(agent, '"v1"', '"frozen"', '"v2"')
+    await database.received('v2')
+    expect(database.versions).toEqual(['v1', 'frozen', 'v2'])
+    expect(await failuresOf(agent)).toEqual([status])
+  })
+
+  it.concurrent('ends a script whose connection from the top stays open after a bad payload', async () => {
+    using database = await startDatabase()
+    await using agent = await startAgent(savingScript(database.port, 'at the top'), limit())
+    await deploy(agent, 'not JSON', '"v1"')
+    await database.received('v1')
+    expect(await failuresOf(agent)).toEqual([status])
+  })
+
+  needs(jobs).it.concurrent('does not end a job that the script has started', async () => {
+    await using folder = new JobFolder()
+    const command = ['sh', '-c', 'until test -e "$0"; do sleep 0.1; done', folder.at('finish')]
+    const script = `
+      import { events$, ofUser } from 'serfx/handler'
+      import { AsyncJob } from 'serfx/jobs'
+      events$.pipe(ofUser('deploy')).subscribe(() => {
+        new AsyncJob(${JSON.stringify(folder.options({ command }))}).start()
+        setTimeout(() => {}, ${2 * DEADLINE})
+      })`
+    await using agent = await startAgent(script, limit())
+    await deploy(agent, 'v1')
+    expect(await failuresOf(agent)).toEqual([status])
+
+    const job = folder.job({ command })
+    expect(job.state().status).toBe('running')
+    writeFileSync(folder.at('finish'), '')
+    expect(await ended(job)).toMatchObject({ status: 'finished', exitstatus: 0 })
+  })
+})
