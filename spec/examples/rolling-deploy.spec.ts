@@ -5,9 +5,12 @@ import { createClient, ofQuery, respond } from 'serfx'
 import { runHandler, TestAgent } from 'serfx/testing'
 import { showProgress } from '../../examples/rolling-deploy/show-progress'
 import { type Agent, agentKinds, serfAgent, stopAll } from '../support/agents/agents'
+import { askUntilAnswered } from '../support/agents/ask'
+import { serf } from '../support/agents/serf-command'
 import { replaced } from '../support/hosts/manual'
 import { folder } from '../support/run/manual-program'
 import { needs } from '../support/run/needs'
+import { isAlive } from '../support/run/processes'
 import { Program } from '../support/run/program'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { valueOf } from '../support/observe/values'
@@ -209,4 +212,21 @@ needs('unix').it.each([
     { cwd: folder },
   )
   expect(result.answer?.text).toMatch(answer)
+})
+
+needs('linux').it('the time limit of deploy-handler.mjs ends an installation that hangs', async () => {
+  const example = readFileSync(join(__dirname, '../../examples/deploy-handler.mjs'), 'utf8')
+  const install = `'sh', ['-c', 'test $0 = v1 || { echo $$ >hanging.pid; exec sleep 100; }', version]`
+  const code = replaced(example, "'echo', ['Replace this line by your installation of', version]", install)
+  writeFileSync(join(folder, 'hanging.mjs'), code, { mode: 0o755 })
+  const [, handler = ''] = /-event-handler "(query:deploy=timeout .*)"/.exec(example) ?? []
+  const shortened = replaced(replaced(handler, '600', '5'), 'examples/deploy-handler.mjs', 'hanging.mjs')
+  const config = { event_handlers: [replaced(shortened, '$PWD', '.')] }
+  await using agent = await SerfAgent.start({ config, cwd: folder })
+
+  await serf(agent, 'query', '-timeout=1s', 'deploy', 'v2')
+  await until('the agent logs the end of the script', () => agent.log.includes('exit status 124'))
+  const installation = Number(readFileSync(join(folder, 'hanging.pid'), 'utf8'))
+  await until('the installation has ended', () => !isAlive(installation))
+  expect(await askUntilAnswered(agent, 'deploy', 'v1')).toBe('ok')
 })
