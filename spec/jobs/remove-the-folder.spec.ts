@@ -1,0 +1,46 @@
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { runInNewContext } from 'node:vm'
+import { lastValueFrom } from 'rxjs'
+import type { AsyncJob } from 'serfx/jobs'
+import { fromPage } from '../support/hosts/manual'
+import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { needs } from '../support/run/needs'
+
+const { it } = needs('unix')
+
+function runLineOfManual(job: AsyncJob): Promise<void> {
+  const line = fromPage('jobs.md', /Before you remove its folder, write `([^`]+)`/)
+  return runInNewContext(`(async () => { ${line} })()`, { job, lastValueFrom }) as Promise<void>
+}
+
+const situations: [string, string, (job: AsyncJob) => unknown][] = [
+  ['is running', 'finished', (job) => (job.start(), runs(job))],
+  ['is being started', 'finished', (job) => job.start()],
+  ['has ended', 'finished', (job) => (job.start(), job.stop(), ended(job))],
+  ['was never started', 'absent', () => undefined],
+]
+
+it.each(situations)(
+  "after the manual's line, the folder of a job that %s stays removed",
+  async (_, status, prepare) => {
+    await using folder = new JobFolder()
+    const own = folder.at('job')
+    mkdirSync(own)
+    // They slow the removal down, which gives a supervisor time to write.
+    for (let file = 0; file < 60; file++) writeFileSync(join(own, String(file)), '')
+    const job = folder.job({
+      command: ['sleep', '300'],
+      state: join(own, 'state.json'),
+      stdout: join(own, 'log'),
+    })
+    await prepare(job)
+
+    await runLineOfManual(job)
+    // A removal that comes too early only fails now and then, but the state shows it.
+    expect(job.state().status).toBe(status)
+    rmSync(own, { recursive: true })
+    await folder.noProcessLeft()
+    expect(existsSync(own)).toBe(false)
+  },
+)
