@@ -19,7 +19,7 @@ interface Limit {
   firstLine?: string
 }
 
-// They keep the page's 10 s, because a shorter limit could end a good run on a busy machine.
+// Both limits keep the page's 10 s, because a shorter limit could end a good run on a busy machine.
 const timeoutCommand = (): Limit => ({
   beforeCommand: fromPage('handlers.md', /write `([^`]+)` before the command on Linux/),
 })
@@ -43,7 +43,7 @@ async function failuresOf(agent: SerfAgent): Promise<number[]> {
   return (await until('a script fails', () => agent.log.match(pattern), DEADLINE)).map(Number)
 }
 
-/** It confirms each version, but never replies to `frozen`. */
+/** Starts a database that confirms each version, but never replies to `frozen`. */
 async function startDatabase() {
   const versions: string[] = []
   const sockets: Socket[] = []
@@ -96,9 +96,15 @@ it.concurrent('a script that connects inside its function fails at a bad payload
 })
 
 describe.each([
-  { name: 'the command timeout', limit: timeoutCommand, status: 124, it: needs('linux').it, jobs: 'linux' },
-  { name: 'a timer', limit: timer, status: 1, it, jobs: 'unix' },
-] as const)('$name as the time limit', ({ limit, status, it, jobs }) => {
+  {
+    name: 'the command timeout',
+    limit: timeoutCommand,
+    status: 124,
+    it: needs('linux').it,
+    systemForJobs: 'linux',
+  },
+  { name: 'a timer', limit: timer, status: 1, it, systemForJobs: 'unix' },
+] as const)('$name as the time limit', ({ limit, status, it, systemForJobs }) => {
   // A good run that waited for the limit would fail too.
   it.concurrent('ends a script whose database never replies, and no good run', async () => {
     using database = await startDatabase()
@@ -117,7 +123,7 @@ describe.each([
     expect(await failuresOf(agent)).toEqual([status])
   })
 
-  needs(jobs).it.concurrent('does not end a job that the script has started', async () => {
+  needs(systemForJobs).it.concurrent('does not end a job that the script has started', async () => {
     await using folder = new JobFolder()
     const command = ['sh', '-c', 'until test -e "$0"; do sleep 0.1; done', folder.at('finish')]
     const script = `

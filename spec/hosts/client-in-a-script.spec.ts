@@ -9,13 +9,13 @@ const { it } = needs('linux')
 jest.setTimeout(SPEC_TIMEOUT)
 
 const ADDRESS = '127.0.0.1:7400'
-const OWN_CLIENT = `import { createClient } from 'serfx'; const client = createClient()`
+const BARE_CLIENT = `import { createClient } from 'serfx'; const client = createClient()`
 
 const addressVariable = () => ({
   [fromPage('handlers.md', /Set `(\w+)` in the agent's environment/)]: ADDRESS,
 })
 
-/** Starts a default agent, and one at `ADDRESS` with a script. Returns the name of the agent that the script reaches. */
+/** Starts a default agent, and one at `ADDRESS` with a script. Returns which of them the script reaches. */
 async function reachedAgent(
   host: Host,
   client: string,
@@ -44,17 +44,17 @@ async function reachedAgent(
   return eventually(async () => (await host.node(ask).succeeded()).join())
 }
 
-it.concurrent("a script's client reaches the default agent, and not its own at another address", async () => {
+it.concurrent('without SERF_RPC_ADDR, a script reaches the default agent instead of its own', async () => {
   await using network = await Network.start(1)
-  expect(await reachedAgent(network.host(1), OWN_CLIENT, {})).toBe('default')
+  expect(await reachedAgent(network.host(1), BARE_CLIENT, {})).toBe('default')
 })
 
-it.concurrent("with the address in the agent's environment, it reaches its own", async () => {
+it.concurrent('a script reaches its own agent if that has SERF_RPC_ADDR in its environment', async () => {
   await using network = await Network.start(1)
-  expect(await reachedAgent(network.host(1), OWN_CLIENT, addressVariable())).toBe('own')
+  expect(await reachedAgent(network.host(1), BARE_CLIENT, addressVariable())).toBe('own')
 })
 
-it.concurrent("so does the manual's serf.mjs, which reads the key from a file", async () => {
+it.concurrent("a script with the manual's serf.mjs reaches its own agent, which has a key", async () => {
   await using network = await Network.start(1)
   const host = network.host(1)
   host.write('serf.mjs', replaced(fromManual('serf.mjs'), '/run/secrets/serf', host.write('key', 'sesame\n')))

@@ -27,7 +27,7 @@ it.each(situations)(
     await using folder = new JobFolder()
     const own = folder.at('job')
     mkdirSync(own)
-    // They slow the removal down, which gives a supervisor time to write.
+    // These files slow the removal down, which gives a supervisor time to write.
     for (let file = 0; file < 60; file++) writeFileSync(join(own, String(file)), '')
     const job = folder.job({
       command: ['sleep', '300'],

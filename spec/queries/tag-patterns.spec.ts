@@ -55,7 +55,7 @@ describe.each(agentKinds)('on $kind,', ({ startCluster }) => {
     expect(await listed({ version: quoted() })).toEqual(['exact'])
   })
 
-  it('the same version without them selects another node', async () => {
+  it('an unquoted version selects another node', async () => {
     await expectAsked({ version: `^${version()}$` }, ['similar'])
     expect(await listed({ version: version() })).toEqual(['similar'])
   })

@@ -79,13 +79,14 @@ export function fromManual(name: keyof typeof MARKS): string {
 }
 
 /**
- * Finds a piece of advice in the text of a page in docs/, whose line breaks count as spaces. Returns the pattern's first
- * group, or else the whole match. Throws if the page no longer says it.
+ * Searches a page in docs/, and returns the pattern's first group. Line breaks count as spaces. Throws if the page no
+ * longer has that text.
  */
 export function fromPage(page: string, pattern: RegExp): string {
-  const match = pattern.exec(readFileSync(join(root, 'docs', page), 'utf8').replace(/\s+/g, ' '))
-  if (!match) throw new Error(`${page} has no text that matches ${String(pattern)}`)
-  return match[1] ?? match[0]
+  const text = readFileSync(join(root, 'docs', page), 'utf8').replace(/\s+/g, ' ')
+  const [, found] = pattern.exec(text) ?? []
+  if (found === undefined) throw new Error(`${page} has no text that matches ${String(pattern)}`)
+  return found
 }
 
 /** Saves a program of the manual on a host, and starts it with these arguments. */
