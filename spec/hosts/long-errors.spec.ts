@@ -17,36 +17,36 @@ const FAILING = `#!/bin/sh
   { echo first reason; for n in $(seq 100); do echo ${'…'.repeat(20)}; done; echo last reason; } >&2
   exit 1`
 
-/** upcase.mjs with a function that runs this command, and with the `onError` that handlers.md recommends. */
-function advisedScript(command: string): string {
+/** upcase.mjs with a function that does this work, and with the `onError` that handlers.md recommends. */
+function advisedScript(work: string): string {
   const [, options = ''] = /`(\{ onError: .*\})` to `respond`/.exec(read('docs/handlers.md')) ?? []
   const [shorten = ''] = /^function shorten[\s\S]*?^}/m.exec(fromManual('disk.mjs')) ?? []
-  const answer = `() => promisify(execFile)('${command}'), ${options}`
+  const answer = `() => ${work}, ${options}`
   return `${replaced(fromManual('upcase.mjs'), '(query) => query.text.toUpperCase()', answer)}
     import { execFile } from 'node:child_process'
     import { promisify } from 'node:util'
+    const run = promisify(execFile)
     ${shorten}`
 }
 
-function scripts(host: Host) {
-  const command = host.write('failing', FAILING)
-  const deploy = replaced(read('examples/deploy-handler.mjs'), "run('echo'", `run('${command}'`)
+function scripts(host: Host, work: string) {
+  const installation = "run('echo', ['Replace this line by your installation of', version])"
+  const deploy = replaced(read('examples/deploy-handler.mjs'), installation, work)
   return {
     event_handlers: [
       `query:deploy=${host.write('deploy-handler.mjs', deploy)}`,
-      `query:upcase=${host.write('upcase.mjs', advisedScript(command))}`,
+      `query:upcase=${host.write('upcase.mjs', advisedScript(work))}`,
     ],
   }
 }
 
-it.concurrent.each([
-  ['deploy-handler.mjs', 'deploy'],
-  ['disk.mjs', 'disk'],
-  ['a script that follows handlers.md', 'upcase'],
-])('%s answers with both ends of a long error, which other nodes can relay', async (_, query) => {
-  await using network = await startCluster(3, { config: scripts })
+/** @param workOn Returns the code that replaces each program's own work. */
+async function relayedAnswer(query: string, workOn: (host: Host) => string): Promise<string> {
+  await using network = await startCluster(3, { config: (host) => scripts(host, workOn(host)) })
   const [asking, failing] = [network.host(1), network.host(3)]
-  failing.node(replaced(fromManual('disk.mjs'), "'df', ['-h', '/']", "'./failing'"))
+  failing.node(
+    replaced(fromManual('disk.mjs'), "run('df', ['-h', '/'], { timeout: 2_000 })", workOn(failing)),
+  )
   // The query and the answer both have to pass through the second host.
   await asking.losePackets(100, failing)
   const asker = `
@@ -55,5 +55,31 @@ it.concurrent.each([
       .ask('${failing.name}', '${query}', 'v1', { timeout: 10_000, relayFactor: 2 })
       .subscribe(({ text }) => console.log(text))`
   const lines = await eventually(() => asking.node(asker).succeeded())
-  expect(lines.join('\n')).toMatch(/Command failed: .*\nfirst reason\n[\s\S]*\nlast reason\n$/)
+  return lines.join('\n')
+}
+
+describe.each([
+  ['deploy-handler.mjs', 'deploy'],
+  ['disk.mjs', 'disk'],
+  ['a script that follows handlers.md', 'upcase'],
+])('%s', (_, query) => {
+  it.concurrent('answers with both ends of a long error, which other nodes can relay', async () => {
+    const answer = await relayedAnswer(query, (host) => `run('${host.write('failing', FAILING)}')`)
+    expect(answer).toMatch(/Command failed: .*\nfirst reason\n[\s\S]*\nlast reason\n$/)
+  })
+
+  it.concurrent('answers with the reason why fetch has failed', async () => {
+    // Each host has its own loopback interface, so nothing listens on this port.
+    const answer = await relayedAnswer(query, () => "fetch('http://127.0.0.1:8080/')")
+    expect(answer).toMatch(/fetch failed.*ECONNREFUSED/)
+  })
+
+  it.concurrent("still answers if the error's cause has 10 kB", async () => {
+    const cause = "new Error(`first reason ${'€'.repeat(3_400)} last reason`)"
+    const answer = await relayedAnswer(
+      query,
+      () => `Promise.reject(new Error('no data', { cause: ${cause} }))`,
+    )
+    expect(answer).toMatch(/no data.*first reason.*last reason/)
+  })
 })
