@@ -6,6 +6,9 @@ import type { AsyncJob } from 'serfx/jobs'
 import { fromPage } from '../support/hosts/manual'
 import { ended, JobFolder, runs } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
+import { isAlive, stopProcess } from '../support/run/processes'
+import { turn } from '../support/time/turn'
+import { until } from '../support/time/until'
 
 const { it } = needs('unix')
 
@@ -37,10 +40,24 @@ it.each(situations)(
     await prepare(job)
 
     await runLineOfManual(job)
-    // A removal that comes too early only fails now and then, but the state shows it.
     expect(job.state().status).toBe(status)
     rmSync(own, { recursive: true })
     await folder.noProcessLeft()
     expect(existsSync(own)).toBe(false)
   },
 )
+
+// A supervisor is usually so quick that the specs above also pass with a line that does not wait.
+it("the manual's line waits until a slow supervisor has recorded the end of the job", async () => {
+  await using folder = new JobFolder()
+  const job = folder.job({ command: ['sleep', '300'] })
+  job.start()
+  const { pid, ppid: supervisor } = await runs(job)
+  await stopProcess(supervisor)
+
+  const statusAfterLine = runLineOfManual(job).then(() => job.state().status)
+  await until('the command has ended', () => !isAlive(pid))
+  await turn() // A line that does not wait has returned by now.
+  process.kill(supervisor, 'SIGCONT')
+  expect(await statusAfterLine).toBe('finished')
+})
