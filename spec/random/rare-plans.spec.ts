@@ -1,6 +1,19 @@
 /** Sequences in which the client is right or does no harm, and which random plans reach only once in thousands. */
-import { planOf, random } from './launch'
+import { planOf, random, withFault } from './launch'
 import type { Plan, Step } from './plan'
+
+/** The first agent freezes, and the client fails over. This call's own connection then gets through to that agent. */
+const lateCall = (name: string): Partial<Plan> => ({
+  agents: 2,
+  scripts: 3,
+  steps: [
+    { name: 'members', variant: 0, inner: { name: 'membership', variant: 10, at: 'end' } },
+    { name: 'members', variant: 0, pause: -3 },
+    { name: 'freeze', variant: 15 },
+    { name, variant: 0 },
+    { name: 'members', variant: 0 },
+  ],
+})
 
 const PLANS: Record<string, Partial<Plan>> = {
   'a membership completes if it begins just after a close() in the callback for `connecting`': {
@@ -36,6 +49,8 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'members', variant: 0 },
     ],
   },
+  'a late monitor reaches the previous agent after a failover': lateCall('monitor'),
+  'a late tags command reaches the previous agent after a failover': lateCall('tags'),
   'a block causes a failover, and only the previous agent has a tag': {
     options: { timeout: 300 },
     agents: 2,
@@ -111,5 +126,13 @@ it.each(Object.entries(PLANS))('the run passes when %s', async (_, plan) => {
   expect(await random(['--plan', planOf(plan)])).toEqual({
     status: 0,
     output: expect.stringContaining('All promises hold'),
+  })
+})
+
+it('the run fails when a map stays with the previous agent after a failover', async () => {
+  const plan = planOf(lateCall('monitor'))
+  expect(await random(['--plan', plan], withFault('members-of-previous-agent'))).toEqual({
+    status: 1,
+    output: expect.stringContaining('Emits a map of all members by name, as the agent lists them'),
   })
 })

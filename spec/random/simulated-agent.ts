@@ -33,6 +33,10 @@ export class SimulatedAgent {
     return agent
   }
 
+  get address(): string {
+    return `${this.test.host}:${this.test.port}`
+  }
+
   get tags(): Record<string, string> {
     return this.test.members[0]?.tags ?? {}
   }

@@ -1,7 +1,9 @@
+import { ok } from 'node:assert/strict'
 import { connect } from 'node:net'
 import type { Address, ClientStatus, SerfEvent } from 'serfx'
 import { Client } from '../../lib/client/client'
 import { Blocks } from './blocks'
+import { connectedAddress } from './connected-address'
 import type { Plan } from './plan'
 import { SimulatedAgent } from './simulated-agent'
 import type { Keeper, Use } from './use'
@@ -70,14 +72,14 @@ export class World {
   /** How many ids have been handed out. */
   ids = 0
   private isInsideSubscribe = false
-  private lastUsed: SimulatedAgent
+  private lastConnected: SimulatedAgent
 
   private constructor(
     readonly plan: Plan,
     readonly agents: readonly [SimulatedAgent, ...SimulatedAgent[]],
   ) {
     const { options, authKey, jitter } = plan
-    const addresses = agents.map(({ test }) => `${test.host}:${test.port}`)
+    const addresses = agents.map(({ address }) => address)
     const countingSocket = ({ host, port }: Address) => {
       this.attempts++
       return connect({ host, port, noDelay: true })
@@ -89,7 +91,7 @@ export class World {
     )
     this.client.status$.subscribe((status) => this.onStatus(status))
     this.client.gaps$.subscribe(() => (this.eventsBeforeGap = this.events.length))
-    this.lastUsed = agents[0]
+    this.lastConnected = agents[0]
     for (const agent of agents) this.record(agent)
   }
 
@@ -99,9 +101,12 @@ export class World {
     return new World(plan, [await start(first, 0), ...(plan.agents > 1 ? [await start(second, 3)] : [])])
   }
 
-  /** The agent that has received the latest request, other than a ping. */
+  /**
+   * The agent of the client's latest shared connection. Requests cannot show which one that is: after a failover, a
+   * command with its own connection can still reach the previous agent.
+   */
   get agent(): SimulatedAgent {
-    return this.lastUsed
+    return this.lastConnected
   }
 
   /** Whether the client keeps trying to connect, whatever happens from now on. */
@@ -165,6 +170,7 @@ export class World {
     } else if (status === 'ready') {
       this.connectedAt.push(now())
       this.attempts = 0
+      this.markConnected(connectedAddress(this.client))
     } else if (status === 'reconnecting' && this.connectedAt.length === 0) {
       const hasTimedOut = this.client.lastError?.code === 'TIMEOUT'
       this.hasBlockedFirstConnection = hasTimedOut && this.blocks.anyDuring(now(), now())
@@ -197,14 +203,14 @@ export class World {
         filter: Type,
         scripts: agent.scripts,
       })
-      // After a failover, a monitor stays with the previous agent, and its heartbeat goes on there.
-      if (command !== 'get-coordinate') this.markUsed(agent)
     })
   }
 
   /** A block can let an attempt to connect time out. The client then fails over, as it does after a fault. */
-  private markUsed(agent: SimulatedAgent): void {
-    if (agent !== this.lastUsed && this.blocks.anySince(now())) this.markFault()
-    this.lastUsed = agent
+  private markConnected(address: string | undefined): void {
+    const agent = this.agents.find((each) => each.address === address)
+    ok(agent, `the client is ready, but no agent has the address ${String(address)}`)
+    if (agent !== this.lastConnected && this.blocks.anySince(now())) this.markFault()
+    this.lastConnected = agent
   }
 }
