@@ -74,6 +74,12 @@ describe.each([
     expect(answer).toMatch(/fetch failed.*ECONNREFUSED/)
   })
 
+  it.concurrent("still answers if the error's cause has no toString", async () => {
+    // Such objects come from `querystring.parse`, and from the named groups of a regular expression.
+    const work = "Promise.reject(new Error('no data', { cause: Object.create(null) }))"
+    expect(await relayedAnswer(query, () => work)).toMatch(/Error: no data$/)
+  })
+
   it.concurrent("still answers if the error's cause has 10 kB", async () => {
     const cause = "new Error(`first reason ${'€'.repeat(3_400)} last reason`)"
     const answer = await relayedAnswer(
