@@ -1,4 +1,6 @@
 import { Duplex } from 'node:stream'
+import type { Observable } from 'rxjs'
+import type { Client } from 'serfx'
 import { failureOf } from '../support/observe/failure'
 import { observe } from '../support/observe/recording'
 import { virtualClient } from '../support/peers/virtual-client'
@@ -27,6 +29,36 @@ describe('the addresses of a client', () => {
     await clock.pass(0)
     expect(second).toMatchObject({ completed: true })
     expect(dialled).toEqual(['silent', 'b', 'b'])
+  })
+
+  it.each<[string, (client: Client) => Observable<unknown>]>([
+    ['tags', (client) => client.tags({ role: 'web' })],
+    ['monitor', (client) => client.monitor('info')],
+  ])('change at a failover also for %s, which opens its own connection', async (command, call) => {
+    const hosts: string[] = []
+    let silentHost = ''
+    const { client, agent, clock } = virtualClient({
+      addresses: ['a:1', 'b:1'],
+      timeout: 3_000,
+      reconnect: { maxDelay: 0 },
+      socket: ({ host }) => {
+        hosts.push(host)
+        return host === silentHost ? silence() : agent.dial()
+      },
+    })
+    observe(client.stream('user'))
+    await clock.pass(0)
+    silentHost = 'a'
+    agent.drop()
+    await clock.pass(1_000)
+    expect(hosts.splice(0)).toEqual(['a', 'a', 'b'])
+
+    silentHost = ''
+    observe(call(client))
+    await clock.pass(0)
+    expect(hosts).toEqual(['b'])
+    expect(agent.asked(command)).toHaveLength(1)
+    client.close()
   })
 
   it('each get one share for the handshake and the key together', async () => {
