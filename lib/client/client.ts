@@ -228,8 +228,8 @@ export class Client extends Commands {
    * Keeps tags set on the agent's node. An agent forgets tags when it is restarted or reloaded, and other programs can
    * change them, so the client checks them every 3 s and after each reconnect. It sets a missing tag at once, and
    * corrects a wrong value when two checks in a row have found it. It does not undo your own `tags` calls on this
-   * client. If several `keepTags` of one client have the same tag, the newest value wins for as long as its `keepTags`
-   * runs.
+   * client, but a later value for the same tag wins, even if that call is unfinished. If several `keepTags` of one
+   * client have the same tag, the newest value wins for as long as its `keepTags` runs.
    *
    * Nothing is sent until you subscribe. It emits `undefined` when the tags are set, and each time some had to be set
    * again. Like a stream, it keeps the client connected, and completes when the client is closed or drained; `drain`
@@ -250,7 +250,8 @@ export class Client extends Commands {
 
   /**
    * Sets and removes tags of the agent's own member, and emits `undefined` once they have changed. Nothing is sent
-   * until you subscribe. A tag that is in both arguments is set. This client's `keepTags` does not undo the change.
+   * until you subscribe. A tag that is in both arguments is set. This client's `keepTags` does not undo the change,
+   * unless you give it a value for the same tag afterwards.
    *
    * It fails with `RpcError` (`AGENT_ERROR`) if all tags together need more than 512 bytes, including a few extra bytes
    * for each. The member then keeps its old tags, but an agent with a `tags_file` has already saved the new ones. Set

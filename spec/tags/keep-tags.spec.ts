@@ -4,12 +4,10 @@ import { SerfAgent } from '../support/agents/serf-agent'
 import { observe } from '../support/observe/recording'
 import { recordWarnings } from '../support/observe/warnings'
 import { valueOf } from '../support/observe/values'
-import { virtualClient } from '../support/peers/virtual-client'
+import { type Tags, taggedNode } from '../support/peers/tagged-node'
 import { settle } from '../support/time/settle'
 import { until } from '../support/time/until'
 import { needs } from '../support/run/needs'
-
-type Tags = Record<string, string>
 
 describe('keepTags, on a real agent', () => {
   let agent: SerfAgent
@@ -149,24 +147,9 @@ describe('keepTags, on a real agent', () => {
 })
 
 describe('keepTags', () => {
-  /** A client of an agent in memory, whose node has tags. */
-  function node(options: ClientOptions = {}) {
-    const setUp = virtualClient(options)
-    const { agent } = setUp
-    const own = { tags: {} as Tags }
-    agent.answers.set('stats', () => ({ body: { agent: { name: 'fake' }, tags: own.tags } }))
-    agent.answers.set('tags', ({ body }) => {
-      const { Tags, DeleteTags } = body as { Tags: Tags; DeleteTags: string[] }
-      const kept = Object.entries(own.tags).filter(([key]) => !DeleteTags.includes(key))
-      own.tags = { ...Object.fromEntries(kept), ...Tags }
-      return {}
-    })
-    return { ...setUp, node: own }
-  }
-
   /** Keeps the tags that `tags$` emits until `until$` does. */
   async function keeping(options?: ClientOptions) {
-    const setUp = node(options)
+    const setUp = taggedNode(options)
     const [tags$, until$] = [new Subject<Tags>(), new Subject<void>()]
     const seen = observe(setUp.client.keepTags(tags$, { until: until$ }))
     await settle()
@@ -176,7 +159,7 @@ describe('keepTags', () => {
   const times = (count: number) => Array<undefined>(count).fill(undefined)
 
   it('sends nothing before it is subscribed, and tells a second subscriber that the tags are set', async () => {
-    const { client, agent } = node()
+    const { client, agent } = taggedNode()
     const kept$ = client.keepTags({ role: 'web' })
     await settle()
     expect(agent.dials).toBe(0)
@@ -189,7 +172,7 @@ describe('keepTags', () => {
   })
 
   it('sets a missing tag at the next check, and one with another value at the check after that', async () => {
-    const { client, clock, node: own } = node()
+    const { client, clock, node: own } = taggedNode()
     const seen = observe(client.keepTags({ role: 'web', version: '1' }))
     await settle()
     own.tags = { version: '2' }
@@ -202,7 +185,7 @@ describe('keepTags', () => {
 
   // The manual clock needs some real time for each timer, so this spec can take over a minute under Wine.
   it('waits for the first connection without a limit, with waitOnFirstConnect', async () => {
-    const { client, agent, clock, node: own } = node({ waitOnFirstConnect: true, timeout: 1_000 })
+    const { client, agent, clock, node: own } = taggedNode({ waitOnFirstConnect: true, timeout: 1_000 })
     agent.refusing = true
     const seen = observe(client.keepTags({ role: 'web' }))
     await clock.pass(600_000)
@@ -219,7 +202,7 @@ describe('keepTags', () => {
     'refuses for another reason than the size',
   ])('tries again when the agent %s', async (fault) => {
     using warnings = recordWarnings()
-    const { client, agent, clock, node: own } = node({ timeout: 1_000 })
+    const { client, agent, clock, node: own } = taggedNode({ timeout: 1_000 })
     const set = agent.answers.get('tags')
     if (fault.startsWith('refuses')) agent.answers.set('tags', () => ({ error: 'timeout waiting' }))
     else agent.silent.add(fault.split(' ').at(-1) ?? '')
@@ -235,7 +218,7 @@ describe('keepTags', () => {
   })
 
   it('sets half a surrogate pair once, although the agent returns another character', async () => {
-    const { client, agent, clock, node: own } = node()
+    const { client, agent, clock, node: own } = taggedNode()
     observe(client.keepTags({ title: 'cut \ud83e' }))
     await clock.pass(10_000)
     expect(own.tags).toEqual({ title: 'cut \ufffd' })
@@ -280,7 +263,7 @@ describe('keepTags', () => {
   })
 
   it('gives a tag the value of the newest keepTags of the client, for as long as that runs', async () => {
-    const { client, agent, clock, node: own } = node()
+    const { client, agent, clock, node: own } = taggedNode()
     const done$ = new Subject<void>()
     observe(client.keepTags({ role: 'web', state: 'up' }))
     await settle()
@@ -295,7 +278,7 @@ describe('keepTags', () => {
 
   it('warns once if the agent keeps refusing, with its reason, and goes on', async () => {
     using warnings = recordWarnings()
-    const { client, agent, clock, node: own } = node()
+    const { client, agent, clock, node: own } = taggedNode()
     const set = agent.answers.get('tags')
     agent.answers.set('tags', () => ({ error: 'open /etc/serf/tags.json: permission denied' }))
     observe(client.keepTags({ role: 'web' }))
@@ -330,7 +313,7 @@ describe('keepTags', () => {
 
   it('errors when the Observable errors or emits anything but tags, and when retries are used up', async () => {
     const failing = new Error('no more')
-    const { client } = node()
+    const { client } = taggedNode()
     const failed = [throwError(() => failing), of({ weight: 5 } as unknown as Tags)].map((tags$) =>
       observe(client.keepTags(tags$)),
     )
@@ -339,7 +322,7 @@ describe('keepTags', () => {
       failing,
       new TypeError('"weight" in the tags of keepTags must be a string'),
     ])
-    const spent = node({ reconnect: { maxRetries: 2 } })
+    const spent = taggedNode({ reconnect: { maxRetries: 2 } })
     const givenUp = observe(spent.client.keepTags({ a: '1' }))
     await settle()
     spent.agent.refusing = true
@@ -396,7 +379,7 @@ describe('keepTags', () => {
   })
 
   it('refuses anything but tags, and options that do not exist, at the call', () => {
-    const { client } = node()
+    const { client } = taggedNode()
     for (const tags of [undefined, null, 'role', ['role'], { weight: 5 }, new Map(), Promise.resolve({})])
       expect(() => client.keepTags(tags as never)).toThrow(TypeError)
     expect(() => client.keepTags({}, { unitl: NEVER } as never)).toThrow(TypeError)

@@ -1,0 +1,129 @@
+import fc from 'fast-check'
+import { BehaviorSubject, Subject } from 'rxjs'
+import { createClient } from 'serfx'
+import { agentKinds, stopAll } from '../support/agents/agents'
+import { observe } from '../support/observe/recording'
+import { valueOf } from '../support/observe/values'
+import { type Tags, taggedNode } from '../support/peers/tagged-node'
+import { turn } from '../support/time/turn'
+import { until } from '../support/time/until'
+
+describe.each(agentKinds)('after an unfinished tags(), on $kind,', ({ start }) => {
+  describe.each<[string, Tags, string[]]>([
+    ['removes', {}, ['role']],
+    ['sets', { role: 'db' }, []],
+  ])('which %s the tag,', (_, set, remove) => {
+    it.each(['a later value of keepTags', 'a later keepTags'])('%s wins', async (later) => {
+      const agent = await start({ tags: { role: 'old' } })
+      try {
+        using client = createClient({ port: agent.port })
+        const tags$ = new BehaviorSubject({ role: 'old' })
+        if (later !== 'a later keepTags') await observe(client.keepTags(tags$)).reaches(1)
+        const earlier = valueOf(client.tags(set, remove))
+        tags$.next({ role: 'web' })
+        if (later === 'a later keepTags') observe(client.keepTags(tags$))
+        await earlier
+        await until('the role is web', async () => (await valueOf(client.self())).tags['role'] === 'web')
+      } finally {
+        await stopAll(agent)
+      }
+    })
+  })
+})
+
+/** An agent in memory that changes its tags at once, and like a real one replies only after its broadcast. */
+function slowNode() {
+  const setUp = taggedNode()
+  const { agent, clock } = setUp
+  const { answer } = agent
+  agent.answer = (request) => {
+    const reply = answer(request) as Uint8Array
+    if (request.command !== 'tags') return reply
+    clock.after(500, () => request.connection.send(reply))
+    return undefined
+  }
+  /** Quicker than `clock.pass`, because it waits for no real timer. */
+  const pass = async (ms: number) => {
+    for (let left = ms; ;) {
+      for (let turns = 0; turns < 8; turns++) await turn()
+      if (left === 0) return
+      const step = Math.min(left, ...clock.due())
+      left -= step
+      await clock.step(step)
+    }
+  }
+  return { ...setUp, pass }
+}
+
+it('the first tags of keepTags count from its subscription, even if they come after a tags() call', async () => {
+  const { client, node, pass } = slowNode()
+  const tags$ = new Subject<Tags>()
+  observe(client.keepTags(tags$))
+  observe(client.tags({ role: 'db' }))
+  tags$.next({ role: 'web', port: '80' })
+  await pass(10_000)
+  expect(node.tags).toEqual({ role: 'db', port: '80' })
+})
+
+it('a tag stays if a value of keepTags drops it during a tags() call for it', async () => {
+  const { client, node, pass } = slowNode()
+  const tags$ = new BehaviorSubject<Tags>({ role: 'web', state: 'up' })
+  observe(client.keepTags(tags$))
+  await pass(1_000)
+  observe(client.tags({ state: 'stopped' }))
+  tags$.next({})
+  await pass(10_000)
+  expect(node.tags).toEqual({ state: 'stopped' })
+})
+
+describe('any calls of tags() and keepTags, and its later values,', () => {
+  const tag = fc.constantFrom('a', 'b')
+  const call = fc.record({
+    method: fc.constantFrom('tags', 'keepTags', 'next'),
+    set: fc.uniqueArray(tag),
+    /** For `tags`. */
+    remove: fc.uniqueArray(tag),
+    /** For `next`: which `keepTags` gets the value. */
+    target: fc.nat(1),
+    /** How many ms pass before the next call. With `undefined`, that comes in the same turn. */
+    pause: fc.constantFrom(undefined, 0, 300, 700),
+  })
+  type Call = typeof call extends fc.Arbitrary<infer T> ? T : never
+
+  /** Makes the calls, and expects each tag to be as the last call for it has left it. */
+  async function expectLastCallWins(calls: Call[], { awaited }: { awaited: boolean }): Promise<void> {
+    const { client, node, pass } = slowNode()
+    const subjects: BehaviorSubject<Tags>[] = []
+    const expected = new Map<string, string | undefined>()
+    for (const [index, { method, set, remove, target, pause }] of calls.entries()) {
+      const tags = Object.fromEntries(set.map((tag) => [tag, `call ${index}`]))
+      const subject = subjects[target % subjects.length]
+      if (method === 'tags') {
+        for (const tag of remove) expected.set(tag, undefined)
+        observe(client.tags(tags, remove))
+      } else if (method === 'next' && subject) {
+        // A tag that this value drops may stay, or return to an older `keepTags` (docs/tags.md).
+        for (const tag of Object.keys(subject.value)) expected.delete(tag)
+        subject.next(tags)
+      } else {
+        const tags$ = new BehaviorSubject(tags)
+        subjects.push(tags$)
+        observe(client.keepTags(tags$))
+      }
+      for (const tag of set) expected.set(tag, tags[tag])
+      if (awaited) await pass(2_000)
+      else if (pause !== undefined) await pass(pause)
+    }
+    await pass(12_000)
+    client.close()
+    expect(Array.from(expected.keys(), (tag) => [tag, node.tags[tag]])).toEqual([...expected])
+  }
+
+  it('set the same tags whether or not the earlier ones were awaited', () =>
+    fc.assert(
+      fc.asyncProperty(fc.array(call, { maxLength: 6 }), async (calls) => {
+        for (const awaited of [true, false]) await expectLastCallWins(calls, { awaited })
+      }),
+      { seed: 1, numRuns: 200 },
+    ))
+})
