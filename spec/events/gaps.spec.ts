@@ -1,5 +1,5 @@
 import { connect as dial, type Socket } from 'node:net'
-import { firstValueFrom, mergeMap, range, toArray } from 'rxjs'
+import { firstValueFrom, mergeMap, range, Subject, switchMap, toArray } from 'rxjs'
 import { createClient } from 'serfx'
 import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
@@ -48,6 +48,45 @@ describe('gaps$ after a reconnect', () => {
     await settle()
     expect(gaps.values).toMatchObject([{ reason: 'reconnected' }])
     client.close()
+  })
+
+  /** Reconnects a client that follows the stream of `filter$`, and holds back the reply that proves its acceptance. */
+  async function reconnecting() {
+    const setUp = virtualClient()
+    const { client, agent, clock } = setUp
+    const filter$ = new Subject<`user:${string}`>()
+    const events = observe(filter$.pipe(switchMap((filter) => client.stream(filter))))
+    filter$.next('user:a')
+    await settle()
+    agent.silent.add('get-coordinate')
+    agent.drop()
+    await clock.pass(1_000)
+    const accept = async () => {
+      await settle()
+      const [check] = await agent.sent('get-coordinate')
+      check?.connection.reply(check.seq, { Coord: { Vec: null }, Ok: false })
+      await settle()
+    }
+    return { ...setUp, filter$, events, accept, [Symbol.dispose]: client.close }
+  }
+
+  it.each(['user:a', 'user:b'] as const)(
+    'emits if switchMap changes from user:a to %s meanwhile',
+    async (filter) => {
+      using setUp = await reconnecting()
+      setUp.filter$.next(filter)
+      await setUp.accept()
+      expect(setUp.gaps.values).toMatchObject([{ reason: 'reconnected' }])
+    },
+  )
+
+  it('emits nothing for a stream that begins some time after the last one has ended', async () => {
+    using setUp = await reconnecting()
+    setUp.events.unsubscribe()
+    await settle()
+    observe(setUp.client.stream('user:b'))
+    await setUp.accept()
+    expect(setUp.gaps.values).toEqual([])
   })
 })
 
