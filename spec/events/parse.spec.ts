@@ -178,6 +178,22 @@ describe('parse', () => {
     expect(inspect(error)).not.toContain('hunter2')
   })
 
+  it.each<[string, unknown, string]>([
+    ['has the path null', { path: null, message: 'no version' }, 'no version'],
+    ['is null', null, 'invalid'],
+    ['has a message that cannot become text', { message: Object.create(null) }, 'invalid'],
+  ])('skips a message if the parser throws an issue that %s', async (_, issue, reason) => {
+    const check = ({ text }: UserEvent) => {
+      if (text === 'bad') throw Object.assign(new Error('invalid'), { issues: [issue] })
+      return text
+    }
+    for (const parser of [check, (message: UserEvent) => Promise.resolve(message).then(check)])
+      expect(await parsed(parser, 'bad', 'v2')).toMatchObject({
+        data: ['v2'],
+        errors: [{ message: `the event "deploy" has an invalid payload: ${reason}` }],
+      })
+  })
+
   const reasonFor = async (thrown: string, payload: string) => {
     const [error] = (await parsed(() => Promise.reject(new Error(thrown)), payload)).errors
     return error?.message.replace(/^.*invalid payload: /, '')
