@@ -151,6 +151,64 @@ describe('gather', () => {
     expect([values.size, missing, setUp.queries().length]).toEqual([2, [cloudName(1)], 2])
   })
 
+  it.each([
+    ['before', 'a'],
+    ['after', 'z'],
+  ])('keeps the answer to a retry if a name %s it does not fit', async (_, letter) => {
+    const long = letter.repeat(60)
+    await using agent = await TestAgent.start({ name: 'asker', members: [{ name: 'db-1' }, { name: long }] })
+    using client = createClient({ port: agent.port, authKey: '' })
+    const requests = observe(agent.requests$)
+    const retriesOf = (node: string) =>
+      requests.values.filter(({ body }) => JSON.stringify(body ?? {}).includes(node))
+    let runs = 0
+    agent.onQuery('apply', async ({ node }) => {
+      if (node !== 'db-1') return node === long ? undefined : 'ok'
+      if (++runs === 1) return undefined
+      await until('the other retry has been sent', () => retriesOf(long).length > 0)
+      await valueOf(client.stats()) // The refusal of the other retry comes before this reply.
+      return 'ok'
+    })
+    const { values, missing } = await valueOf(
+      client.gather('apply', 'x'.repeat(870), { retries: 2, timeout: 2_000 }),
+    )
+    expect({ answered: [...values.keys()], missing, runs }).toEqual({
+      answered: ['asker', 'db-1'],
+      missing: [long],
+      runs: 2,
+    })
+    expect(retriesOf(long)).toHaveLength(1)
+  })
+
+  it('does not try each of 20,000 names if none fits', async () => {
+    const members = Array.from({ length: 20_000 }, (_, index) => ({ name: cloudName(index) }))
+    await using agent = await TestAgent.start({ name: cloudName(0), members })
+    using client = createClient({ port: agent.port, authKey: '' })
+    const requests = observe(agent.requests$)
+    const { missing } = await valueOf(client.gather('load', 'x'.repeat(850), { retries: 2, timeout: 20 }))
+    expect(missing).toHaveLength(20_000)
+    expect(requests.values.filter(({ command }) => command === 'query')).toHaveLength(1 + 4) // Four run at once.
+  })
+
+  it('fails if a name in filterNodes does not fit', async () => {
+    await using setUp = await fleet(1)
+    const gathering$ = setUp.client.gather('load', 'x'.repeat(870), {
+      filterNodes: [cloudName(0)],
+      retries: 1,
+    })
+    expect(await failureOf(gathering$)).toMatchObject({ reason: 'TOO_LARGE' })
+  })
+
+  it('lists an answer in errors if the parser throws an issue whose path is null', async () => {
+    await using setUp = await fleet(0)
+    setUp.agent.onQuery('version', () => 'bad')
+    const parse = () => {
+      throw Object.assign(new Error('invalid'), { issues: [{ path: null, message: 'no version' }] })
+    }
+    const { errors } = await valueOf(setUp.client.gather('version', '', { parse }))
+    expect([...errors]).toMatchObject([['asker', { code: 'INVALID_PAYLOAD' }]])
+  })
+
   it('has no notSent if only a retry was not sent', async () => {
     const { agent, client, clock } = virtualClient({ timeout: 1_000 })
     agent.answers.set('members', () => ({ body: { Members: [{ Name: 'a', Status: 'alive' }] } }))
