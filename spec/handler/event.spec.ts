@@ -125,7 +125,7 @@ it('a source that does not exist is refused', () => {
 })
 
 describe('the members of an event', () => {
-  const membersOf = async (stdin: string) =>
+  const membersOf = async (stdin: string | Buffer) =>
     ((await eventOf({ SERF_EVENT: 'member-join' }, stdin)) as ScriptMemberEvent).members
 
   it('are one for each line, with the line itself', async () => {
@@ -146,6 +146,13 @@ describe('the members of an event', () => {
     expect(await membersOf(text)).toEqual([
       { name: 'a', addr: '::1', role: 'web', tags: { role: 'web' }, raw: 'a\t::1\tweb\trole=web' },
       { name: 'b', addr: '::1', role: '', tags: {}, raw: 'b\t::1\t\t' },
+    ])
+  })
+
+  it('have the same names and values as in `members` if only one of them is in Latin-1', async () => {
+    const utf8 = Buffer.from('büro-1\t::1\tküche\trole=küche,größe=voilà,owner=')
+    expect(await membersOf(Buffer.concat([utf8, Buffer.from('M\xfcller\n', 'latin1')]))).toMatchObject([
+      { name: 'büro-1', role: 'küche', tags: { role: 'küche', größe: 'voilà', owner: 'M\u{10fefc}ller' } },
     ])
   })
 

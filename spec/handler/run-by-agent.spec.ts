@@ -84,6 +84,17 @@ it('an agent starts its script for all seven types of event', async () => {
   expect(await event('query', 'load')).toEqual({ type: 'query', ...named('load', 'foo') })
 })
 
+it('a script gets the same name and tags as `members` if one tag is in Latin-1', async () => {
+  const config = { event_handlers: [`member-update=${scriptCommand('record.mjs')}`] }
+  const options = { name: 'büro-1', tags: { role: 'küche' }, config, cwd: folder, env: { RECORD_FILE: file } }
+  await using agent = await SerfAgent.start(options)
+  using connection = await opened(agent)
+  const tags = { role: 'küche', owner: 'M\u{10fefc}ller' }
+  await valueOf(connection.tags(tags))
+  expect(await valueOf(connection.members())).toMatchObject([{ name: 'büro-1', tags }])
+  expect(await event('member-update', 'büro-1')).toMatchObject({ members: [{ role: 'küche', tags }] })
+})
+
 it('one pipeline gives the same answers in a script and in a program', async () => {
   const config = { event_handlers: [`query=${scriptCommand('pipeline-script.cjs')}`] }
   await using scripted = await SerfAgent.start({ config, cwd: folder })
