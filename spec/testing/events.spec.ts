@@ -61,6 +61,18 @@ describe('user events of a TestAgent', () => {
     ])
   })
 
+  it.each<['user:deployed' | 'member-failed', () => void]>([
+    ['user:deployed', () => agent.userEvent('deployed')],
+    ['member-failed', () => agent.fail('db-1')],
+  ])('can make the handler cause %s, which arrives with the next batch', async (filter, react) => {
+    agent.join({ name: 'db-1' })
+    agent.onUserEvent('deploy', react)
+    using connection = await opened(agent)
+    using events = await listening(connection, connection.stream(filter))
+    await valueOf(connection.event('deploy'))
+    expect(await events.reaches(1)).toHaveLength(1)
+  })
+
   it('cause a warning if their handler was set with a filter in place of the name', async () => {
     const warnings = jest.spyOn(process, 'emitWarning').mockReturnValue()
     for (const name of ['user:created', 'user:deploy']) agent.onUserEvent(name, () => undefined)
