@@ -40,6 +40,8 @@ describe.each(agentKinds)('the patterns of a $kind', ({ start }) => {
     [String.raw`(?i:WEB)-1.+?`, 'host'],
     [String.raw`(?U)[[:alpha:]]+[[:digit:].-]+eu`, 'host'],
     [String.raw`*-1.eu`, 'host'],
+    [String.raw`web(?:.\w){2}u`, 'host'],
+    [String.raw`web-(?:[^.]\.)+eu`, 'host'],
     [String.raw`\/srv\/my\ app`, 'path'],
     [String.raw`[[:lower:][:^alnum:]]{11}`, 'path'],
     [String.raw`{"a":\[1]}`, 'json'],
