@@ -133,6 +133,23 @@ describe('a program with a TestAgent', () => {
         console.log('stopped')
       })`,
     ],
+    ...[
+      "agent.onQuery('deploy', () => agent.stop())",
+      "agent.requests$.subscribe(({ command }) => command === 'query' && agent.stop())",
+    ].map((line) => [
+      `ends if the agent stops inside a query: ${line}`,
+      'stopped',
+      `
+      const { TestAgent } = require('serfx/testing')
+      const { createClient } = require('serfx')
+      TestAgent.start().then(async (agent) => {
+        ${line}
+        const client = createClient({ port: agent.port })
+        await client.query('deploy', '', { timeout: 600_000 }).forEach(() => undefined).catch(() => undefined)
+        client.close()
+        console.log(agent.running ? 'running' : 'stopped')
+      })`,
+    ]),
     [
       'gets another port in each worker of a cluster and in each thread',
       '4',
