@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { jobControl, type AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { buildEntry, elsewhere } from '../support/run/jobs-entry'
@@ -102,6 +103,20 @@ describe('stop', () => {
     expect(await ended(job)).toMatchObject({ status: 'finished' })
     expect(folder.processes().filter((pid) => pid !== job.state().ppid)).toEqual([])
   }
+
+  needs('linux').it(
+    'kills the command even if the supervisor can no longer write the state file',
+    async () => {
+      const { job } = await up({
+        command: ['sh', '-c', 'trap "" TERM; echo up; exec sleep 300'],
+        forceKillAfterDelay: 300,
+      })
+      execFileSync('prlimit', ['--fsize=0', `--pid=${job.state().ppid}`])
+      expect(job.stop()).toBe('success')
+      await folder.noProcessLeft()
+      expect(job.state().status).toBe('lost')
+    },
+  )
 
   needs('linux').it('can be cut short by kill, also when only another process group is left', async () => {
     const command = ['bash', '-c', `set -m; ${deaf} & wait`] as const
