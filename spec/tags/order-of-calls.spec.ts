@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { BehaviorSubject, Subject } from 'rxjs'
+import { BehaviorSubject, Subject, switchMap } from 'rxjs'
 import { createClient } from 'serfx'
 import { agentKinds, stopAll } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
@@ -74,6 +74,55 @@ it('a tag stays if a value of keepTags drops it during a tags() call for it', as
   tags$.next({})
   await pass(10_000)
   expect(node.tags).toEqual({ state: 'stopped' })
+})
+
+describe('a drain right after the reply to tags()', () => {
+  /** Calls `tags` between these calls of `next`, and returns the node's tags after the drain. */
+  async function drainedAfter(
+    change: [Tags, string[]],
+    values: { before?: Tags; during: Tags; after?: Tags },
+    withUntil = false,
+  ) {
+    const { client, node, pass } = slowNode()
+    const tags$ = new BehaviorSubject<Tags>({ role: 'web', load: '1' })
+    observe(client.keepTags(tags$, { until: withUntil ? client.draining$ : undefined }))
+    await pass(1_000)
+    if (values.before) tags$.next(values.before)
+    const drained = observe(
+      client.tags(...change).pipe(
+        switchMap(() => {
+          if (values.after) tags$.next(values.after)
+          return client.drain()
+        }),
+      ),
+    )
+    tags$.next(values.during)
+    await pass(10_000)
+    expect(drained.completed).toBe(true)
+    return node.tags
+  }
+  const removal: [Tags, string[]] = [{}, ['role']]
+  const stopped: [Tags, string[]] = [{ role: 'stopped' }, []]
+  const newLoad = { role: 'web', load: '2' }
+
+  it('does not undo it for a value that has only repeated the tag', async () => {
+    expect(await drainedAfter(removal, { during: newLoad })).toEqual({ load: '2' })
+    expect(await drainedAfter(stopped, { during: newLoad })).toEqual({ role: 'stopped', load: '2' })
+  })
+
+  it('still removes such a tag with until', async () => {
+    expect(await drainedAfter(stopped, { during: newLoad }, true)).toEqual({})
+  })
+
+  it('sets a value that came after the reply', async () => {
+    expect(await drainedAfter(removal, { during: newLoad, after: newLoad })).toEqual(newLoad)
+  })
+
+  it('sets a value that has changed the tag, also if a check was under way at the call', async () => {
+    const during = { role: 'api', load: '1' }
+    expect(await drainedAfter(stopped, { during })).toEqual(during)
+    expect(await drainedAfter(stopped, { before: newLoad, during })).toEqual(during)
+  })
 })
 
 describe('any calls of tags() and keepTags, and its later values,', () => {

@@ -20,9 +20,14 @@ export class WantedTags {
 
   /** Takes over a change that the client has made with `tags()`, so that the next check does not undo it. */
   adopt(set: Tags, removed: readonly string[]): void {
-    for (const tag of removed) this.values.delete(tag)
+    this.forget(removed)
     this.release(Object.keys(set))
     for (const [tag, value] of Object.entries(set)) if (this.has(tag)) this.values.set(tag, asReturned(value))
+  }
+
+  /** Stops both keeping and removing these tags. */
+  forget(tags: Iterable<string>): void {
+    for (const tag of tags) this.values.delete(tag)
   }
 
   has(tag: string): boolean {
