@@ -35,6 +35,25 @@ describe.each(agentKinds)('a $kind that has restarted alone', ({ startCluster })
   })
 })
 
+it('test agents keep their keys and events when they join one that has restarted alone', async () => {
+  const [encryptKey, secondKey] = ['a', 'b'].map((letter) => btoa(letter.repeat(16))) as [string, string]
+  await using seed = await TestAgent.start({ name: 'seed', encryptKey, port: await freePort() })
+  await using web = await TestAgent.start({ name: 'web', encryptKey })
+  await using late = await TestAgent.start({ name: 'late', encryptKey })
+  using atWeb = await opened(web)
+  using atLate = await opened(late)
+  const replayed: string[] = []
+  late.onUserEvent('deploy', ({ text }) => void replayed.push(text))
+  await join(web, seed)
+  web.userEvent('deploy', 'v1')
+  await seed.restart({ alone: true })
+  await valueOf(atWeb.installKey(secondKey))
+  await join(web, seed)
+  await valueOf(atLate.join(web.gossip, { replay: true }))
+  expect(Object.keys((await valueOf(atWeb.listKeys())).keys)).toEqual([encryptKey, secondKey])
+  expect(replayed).toEqual(['v1'])
+})
+
 describe('test agents', () => {
   let web: TestAgent, seed: TestAgent, spare: TestAgent
   beforeEach(async () => {
@@ -95,9 +114,35 @@ describe('test agents', () => {
     expect(statusAt(web, 'seed')).toBe('failed')
   })
 
+  it('do not add up two short outages', async () => {
+    await seed.restart()
+    jest.advanceTimersByTime(800)
+    await seed.stop()
+    jest.advanceTimersByTime(800)
+    expect(statusAt(web, 'seed')).toBe('alive')
+  })
+
+  it('need one timer each for a stop, however many have stopped before', async () => {
+    await join(spare, seed)
+    jest.advanceTimersByTime(5_000)
+    await seed.stop()
+    await spare.stop()
+    expect(jest.getTimerCount()).toBe(2)
+  })
+
+  it('pass on what a handler fires during a replay', async () => {
+    const seen: string[] = []
+    web.userEvent('deploy', '', { coalesce: false })
+    web.onUserEvent('done', ({ text }) => void seen.push(text))
+    spare.onUserEvent('deploy', () => spare.userEvent('done', 'by spare', { coalesce: false }))
+    using connection = await opened(spare)
+    await valueOf(connection.join(web.gossip, { replay: true }))
+    expect(seen).toEqual(['by spare'])
+  })
+
   it('keep a failed one alive that the test has brought back, also when they restart', async () => {
     await seed.stop()
-    jest.advanceTimersByTime(1_000)
+    web.fail('seed')
     web.join({ name: 'seed' })
     await web.restart()
     jest.advanceTimersByTime(5_000)

@@ -1,64 +1,77 @@
 import type { Member } from '../../members/member'
-import type { Cluster, ClusterAgent } from './cluster'
 
 /** How many ms the other agents need to notice that an agent has stopped. Real agents need 4,000 to 6,000. */
 const FAILED_AFTER = 1_000
 
+/** One stop of an agent. Each has an object of its own, so that the timers of an earlier stop have no effect. */
+type Stop = Pick<Member, 'name' | 'port'>
+
+interface Peer {
+  readonly visibleCluster: { readonly detector: FailureDetector }
+  after(delay: number, callback: () => void): void
+}
+
+/** The parts of a `Cluster` that its detector needs. */
+interface WatchedCluster {
+  readonly members: ReadonlyMap<string, Member>
+  readonly agents: Iterable<Peer>
+  readonly listedAgents: Iterable<{ readonly running: boolean; readonly self: Member }>
+  change(type: 'member-failed', member: Member): void
+}
+
 /** Marks a member of a cluster as failed when its agent has stopped and does not come back. */
 export class FailureDetector {
-  /** Unlike `Cluster.agents`, this keeps an agent that has restarted alone, because the cluster still lists it. */
-  readonly watched = new Set<ClusterAgent>()
-  /** The members whose agents have stopped, until the cluster notices that. */
-  private readonly suspects = new Set<Member>()
+  /** The stops that the cluster has not noticed yet, by the name of the agent. */
+  private readonly stops = new Map<string, Stop>()
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: WatchedCluster) {}
 
-  watch(agent: ClusterAgent): void {
-    this.watched.add(agent)
-    agent.watchers.add(this)
+  /** The peer may be the only one that is left to notice the earlier stops. */
+  onStart(peer: Peer): void {
+    for (const stop of this.stops.values()) if (!this.isBack(stop)) this.startTimers(stop, [peer])
   }
 
-  suspect(member: Member): void {
-    if (this.isListedAlive(member)) this.suspects.add(member)
-    this.startTimers()
+  onStop({ name, port }: Member): void {
+    const stop = { name, port }
+    if (!this.aliveMember(stop)) return
+    this.stops.set(name, stop)
+    this.startTimers(stop, this.cluster.agents)
+  }
+
+  /** Forgets a stop, because the cluster no longer lists that member as alive. */
+  forget(name: string): void {
+    this.stops.delete(name)
   }
 
   /** Takes over from the detector of a cluster that has been merged into this one. */
   takeOver(other: FailureDetector): void {
-    for (const agent of other.watched) {
-      agent.watchers.delete(other)
-      this.watch(agent)
-    }
-    for (const member of other.suspects) this.suspects.add(member)
-    this.startTimers()
+    for (const stop of other.stops.values()) if (this.aliveMember(stop)) this.stops.set(stop.name, stop)
+    for (const stop of this.stops.values()) this.startTimers(stop, this.cluster.agents)
   }
 
-  /** Each agent has its own timers, because a timer ends when its agent stops. Only the first one changes a member. */
-  startTimers(): void {
-    for (const member of this.suspects) {
-      if (this.isBack(member)) this.suspects.delete(member)
-      else {
-        // The agent may be in another cluster by then.
-        for (const agent of this.cluster.agents)
-          agent.after(FAILED_AFTER, () => agent.visibleCluster.detector.confirm(member))
-      }
-    }
+  /** Each peer has its own timer, because a timer ends when its agent stops. Only the first one changes the member. */
+  private startTimers(stop: Stop, peers: Iterable<Peer>): void {
+    // By then, the peer may have joined another cluster, whose detector has taken over.
+    for (const peer of peers) peer.after(FAILED_AFTER, () => peer.visibleCluster.detector.notice(stop))
   }
 
-  private confirm(suspect: Member): void {
-    if (!this.suspects.delete(suspect) || this.isBack(suspect) || !this.isListedAlive(suspect)) return
-    const member = this.cluster.members.get(suspect.name) ?? suspect
-    this.cluster.change('member-failed', { ...member, status: 'failed' })
+  private notice(stop: Stop): void {
+    if (this.stops.get(stop.name) !== stop) return
+    this.forget(stop.name)
+    const member = this.aliveMember(stop)
+    if (member && !this.isBack(stop)) this.cluster.change('member-failed', { ...member, status: 'failed' })
   }
 
   /** Whether the agent has restarted, or a successor runs in its place. */
-  private isBack({ name, port }: Member): boolean {
-    return [...this.watched].some(({ running, self }) => running && self.name === name && self.port === port)
+  private isBack({ name, port }: Stop): boolean {
+    return [...this.cluster.listedAgents].some(
+      ({ running, self }) => running && self.name === name && self.port === port,
+    )
   }
 
-  /** It is not if it has left, or if an agent with another port has taken its name. */
-  private isListedAlive({ name, port }: Member): boolean {
+  /** The member of the stopped agent, unless it has left, or an agent with another port has taken its name. */
+  private aliveMember({ name, port }: Stop): Member | undefined {
     const member = this.cluster.members.get(name)
-    return member?.status === 'alive' && member.port === port
+    return member?.status === 'alive' && member.port === port ? member : undefined
   }
 }
