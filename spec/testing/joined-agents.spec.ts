@@ -130,6 +130,15 @@ describe('test agents', () => {
     expect(jest.getTimerCount()).toBe(2)
   })
 
+  it('need no timer for an agent that is back when it rejoins', async () => {
+    await seed.restart({ alone: true })
+    jest.advanceTimersByTime(500)
+    const before = jest.getTimerCount()
+    seed.rejoin()
+    jest.advanceTimersByTime(100) // The events of the join are delivered.
+    expect(jest.getTimerCount()).toBe(before)
+  })
+
   it('pass on what a handler fires during a replay', async () => {
     const seen: string[] = []
     web.userEvent('deploy', '', { coalesce: false })

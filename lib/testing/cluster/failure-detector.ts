@@ -28,14 +28,11 @@ export class FailureDetector {
 
   /** The peer may be the only one that is left to notice the earlier stops. */
   onStart(peer: Peer): void {
-    for (const stop of this.stops.values()) if (!this.isBack(stop)) this.startTimers(stop, [peer])
+    for (const stop of this.stops.values()) this.startTimers(stop, [peer])
   }
 
   onStop({ name, port }: Member): void {
-    const stop = { name, port }
-    if (!this.aliveMember(stop)) return
-    this.stops.set(name, stop)
-    this.startTimers(stop, this.cluster.agents)
+    this.add({ name, port })
   }
 
   /** Forgets a stop, because the cluster no longer lists that member as alive. */
@@ -43,14 +40,21 @@ export class FailureDetector {
     this.stops.delete(name)
   }
 
-  /** Takes over from the detector of a cluster that has been merged into this one. */
+  /** Takes over from the detector of a cluster whose members have been added to this one, but not yet its agents. */
   takeOver(other: FailureDetector): void {
-    for (const stop of other.stops.values()) if (this.aliveMember(stop)) this.stops.set(stop.name, stop)
-    for (const stop of this.stops.values()) this.startTimers(stop, this.cluster.agents)
+    for (const stop of this.stops.values()) this.startTimers(stop, other.cluster.agents)
+    for (const stop of other.stops.values()) this.add(stop)
+  }
+
+  private add(stop: Stop): void {
+    if (!this.aliveMember(stop)) return
+    this.stops.set(stop.name, stop)
+    this.startTimers(stop, this.cluster.agents)
   }
 
   /** Each peer has its own timer, because a timer ends when its agent stops. Only the first one changes the member. */
   private startTimers(stop: Stop, peers: Iterable<Peer>): void {
+    if (this.isBack(stop)) return
     // By then, the peer may have joined another cluster, whose detector has taken over.
     for (const peer of peers) peer.after(FAILED_AFTER, () => peer.visibleCluster.detector.notice(stop))
   }
