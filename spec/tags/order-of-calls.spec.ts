@@ -125,6 +125,18 @@ describe('a drain right after the reply to tags()', () => {
   })
 })
 
+it('a drain before the reply to tags() does not undo it for a value that has only repeated the tag', async () => {
+  const { client, node, pass } = slowNode()
+  const tags$ = new BehaviorSubject<Tags>({ role: 'web', load: '1' })
+  observe(client.keepTags(tags$))
+  await pass(1_000)
+  observe(client.tags({}, ['role']))
+  tags$.next({ role: 'web', load: '2' })
+  observe(client.drain())
+  await pass(10_000)
+  expect(node.tags).toEqual({ load: '2' })
+})
+
 describe('any calls of tags() and keepTags, and its later values,', () => {
   const tag = fc.constantFrom('a', 'b')
   const call = fc.record({
