@@ -4,7 +4,7 @@ import type { NodeTags, Tags } from './node-tags'
 export class CallOrder {
   /** How many calls had begun when the newest tags came. The first tags count from the subscription. */
   private earlierCalls: number
-  /** The newest tags, each with the `earlierCalls` of the time since which it has had this value. */
+  /** The newest tags. `since` is how many calls had begun when the tag got this value. */
   private newest: Map<string, { value: string; since: number }> | undefined
 
   constructor(private readonly nodeTags: NodeTags) {

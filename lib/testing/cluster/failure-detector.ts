@@ -40,7 +40,7 @@ export class FailureDetector {
     this.stops.delete(name)
   }
 
-  /** Takes over from the detector of a cluster whose members have been added to this one, but not yet its agents. */
+  /** Takes over the stops of a cluster that is being merged. Call it after adding its members, before its agents. */
   takeOver(other: FailureDetector): void {
     for (const stop of this.stops.values()) this.startTimers(stop, other.cluster.agents)
     for (const stop of other.stops.values()) this.add(stop)
