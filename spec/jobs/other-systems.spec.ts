@@ -2,10 +2,9 @@ import { renameSync, writeFileSync } from 'node:fs'
 import { SerfError } from 'serfx'
 import { jobControl } from 'serfx/jobs'
 import { thrown } from '../support/observe/thrown'
-import { ended, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import { ended, JobFolder, runs } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { endProcess, isAlive } from '../support/run/processes'
-import { quote } from '../support/run/quote'
 import { until } from '../support/time/until'
 
 let folder: JobFolder
@@ -88,10 +87,8 @@ needs('unix').it('a job runs, and cannot be reaped, if only its supervisor canno
   const asMac =
     "Object.defineProperty(process, 'platform', { value: 'darwin' }); process.env.PATH = '/nowhere'"
   writeFileSync(folder.at('mac.cjs'), asMac)
-  const node = [process.execPath, '--require', folder.at('mac.cjs')].map(quote).join(' ')
-  writeFileSync(folder.at('node'), `#!/bin/sh\nexec ${node} "$@"\n`, { mode: 0o755 })
   const job = folder.job({ command: ['sleep', '300'] })
-  expect(withRuntime(folder.at('node'), () => job.start())).toBe('success')
+  expect(folder.withPreload(folder.at('mac.cjs'), () => job.start())).toBe('success')
   await until('it has started', () => job.state().status !== 'invoking')
   expect([job.state().status, job.reap(), job.kill()]).toEqual(['running', 'failed', 'success'])
   expect(await ended(job)).toMatchObject({ status: 'finished', signal: 'SIGKILL' })

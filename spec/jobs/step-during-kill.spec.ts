@@ -1,10 +1,9 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AsyncJobOptions } from 'serfx/jobs'
-import { ended, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import { ended, JobFolder, runs } from '../support/run/job-folder'
 import { buildEntry, elsewhere, FIXTURES } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
-import { quote } from '../support/run/quote'
 import { until } from '../support/time/until'
 
 let folder: JobFolder
@@ -12,12 +11,7 @@ beforeEach(() => (folder = new JobFolder()))
 afterEach(() => folder[Symbol.asyncDispose]())
 
 /** The processes that `call` starts let the job begin its step between their list of processes and their SIGKILL. */
-function withRace<T>(call: () => T): T {
-  const node = [process.execPath, '--require', join(FIXTURES, 'step-before-sigkill.cjs')].map(quote).join(' ')
-  const script = `#!/bin/sh\nSTEP_FOLDER=${quote(folder.path)} exec ${node} "$@"\n`
-  writeFileSync(folder.at('node'), script, { mode: 0o755 })
-  return withRuntime(folder.at('node'), call)
-}
+const withRace = <T>(call: () => T): T => folder.withPreload(join(FIXTURES, 'step-before-sigkill.cjs'), call)
 
 const WAIT = ': >ready; until [ -e go ]; do sleep 0.05; done'
 const STEP = `sh -c ': >begun; exec sleep 300'`

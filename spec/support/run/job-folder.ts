@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { AsyncJob, type JobState } from 'serfx/jobs'
 import type { AsyncJobOptions } from 'serfx/jobs'
@@ -7,6 +7,7 @@ import { supervisorProgram } from '../../../lib/jobs/supervisor-program'
 import { until } from '../time/until'
 import { processFinder } from './job-processes'
 import { endProcess } from './processes'
+import { quote } from './quote'
 import { temporaryFolder } from './run-folder'
 
 /** A folder for the jobs of one spec. It finds their processes that are left, and ends them. */
@@ -47,6 +48,14 @@ export class JobFolder {
       `${count} run sleep`,
       () => this.#find().filter(({ name }) => name === 'sleep').length === count,
     )
+  }
+
+  /** Every Node that `call` starts, such as a supervisor, first loads this file. It finds the folder in `STEP_FOLDER`. */
+  withPreload<T>(file: string, call: () => T): T {
+    const node = [process.execPath, '--require', file].map(quote).join(' ')
+    const script = `#!/bin/sh\nSTEP_FOLDER=${quote(this.path)} exec ${node} "$@"\n`
+    writeFileSync(this.at('node'), script, { mode: 0o755 })
+    return withRuntime(this.at('node'), call)
   }
 
   async noProcessLeft(): Promise<void> {
