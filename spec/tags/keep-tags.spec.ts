@@ -64,6 +64,16 @@ describe('keepTags, on a real agent', () => {
     },
   )
 
+  it.each(['a later value', 'until'])('removes all tags at %s, even if one has no name', async (how) => {
+    const tags$ = new BehaviorSubject<Tags>({ role: 'web', '': '' })
+    const stop$ = new Subject<void>()
+    await keep(open(), tags$, stop$)
+    await hasTags({ zone: 'a', role: 'web', '': '' })
+    if (how === 'until') stop$.next()
+    else tags$.next({})
+    await hasTags({ zone: 'a' })
+  })
+
   it('leaves the tags of a new release alone when the old one ends soon', async () => {
     const stop$ = new Subject<void>()
     const old = await keep(open(), { role: 'web', http: '80', version: '1' }, stop$)
