@@ -1,6 +1,6 @@
 import fc from 'fast-check'
-import { BehaviorSubject, Subject, switchMap } from 'rxjs'
-import { createClient } from 'serfx'
+import { BehaviorSubject, concat, type Observable, Subject, switchMap } from 'rxjs'
+import { type Client, createClient, type KeepTagsOptions } from 'serfx'
 import { agentKinds, stopAll } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
@@ -76,7 +76,17 @@ it('a tag stays if a value of keepTags drops it during a tags() call for it', as
   expect(node.tags).toEqual({ state: 'stopped' })
 })
 
-describe('a drain right after the reply to tags()', () => {
+type Keep = (client: Client, tags$: Observable<Tags>, options?: KeepTagsOptions) => Observable<void>
+
+const WAYS_TO_KEEP: [string, Keep][] = [
+  ['one keepTags', (client, tags$, options) => client.keepTags(tags$, options)],
+  [
+    'keepTags behind switchMap',
+    (client, tags$, options) => tags$.pipe(switchMap((tags) => client.keepTags(tags, options))),
+  ],
+]
+
+describe.each(WAYS_TO_KEEP)('with %s, a drain right after the reply to tags()', (_way, keep) => {
   /** Calls `tags` between these calls of `next`, and returns the node's tags after the drain. */
   async function drainedAfter(
     change: [Tags, string[]],
@@ -85,7 +95,7 @@ describe('a drain right after the reply to tags()', () => {
   ) {
     const { client, node, pass } = slowNode()
     const tags$ = new BehaviorSubject<Tags>({ role: 'web', load: '1' })
-    observe(client.keepTags(tags$, { until: withUntil ? client.draining$ : undefined }))
+    observe(keep(client, tags$, { until: withUntil ? client.draining$ : undefined }))
     await pass(1_000)
     if (values.before) tags$.next(values.before)
     const drained = observe(
@@ -125,16 +135,49 @@ describe('a drain right after the reply to tags()', () => {
   })
 })
 
-it('a drain before the reply to tags() does not undo it for a value that has only repeated the tag', async () => {
-  const { client, node, pass } = slowNode()
-  const tags$ = new BehaviorSubject<Tags>({ role: 'web', load: '1' })
-  observe(client.keepTags(tags$))
-  await pass(1_000)
-  observe(client.tags({}, ['role']))
-  tags$.next({ role: 'web', load: '2' })
-  observe(client.drain())
-  await pass(10_000)
-  expect(node.tags).toEqual({ load: '2' })
+describe.each(WAYS_TO_KEEP)('with %s,', (_way, keep) => {
+  it('a drain before the reply to tags() does not undo it for a value that has only repeated the tag', async () => {
+    const { client, node, pass } = slowNode()
+    const tags$ = new BehaviorSubject<Tags>({ role: 'web', load: '1' })
+    observe(keep(client, tags$))
+    await pass(1_000)
+    observe(client.tags({}, ['role']))
+    tags$.next({ role: 'web', load: '2' })
+    tags$.next({ role: 'web', load: '3' })
+    observe(client.drain())
+    await pass(10_000)
+    expect(node.tags).toEqual({ load: '3' })
+  })
+})
+
+describe('a new keepTags that begins during tags() has the last word at a drain, although an earlier one', () => {
+  const [idle, busy] = [{ state: 'idle' }, { state: 'busy' }]
+
+  it.each(['before', 'after'])('with the same tag was unsubscribed %s the call', async (when) => {
+    const { client, node, pass } = slowNode()
+    const earlier = client.keepTags(idle).subscribe()
+    await pass(1_000)
+    if (when === 'before') earlier.unsubscribe()
+    observe(client.tags(busy))
+    earlier.unsubscribe()
+    if (when === 'after') await pass(30)
+    observe(client.keepTags(idle))
+    observe(client.drain())
+    await pass(10_000)
+    expect(node.tags).toEqual(idle)
+  })
+
+  it('has just removed the same tag with until', async () => {
+    const { client, node, pass } = slowNode()
+    const stop$ = new Subject<void>()
+    observe(concat(client.keepTags(idle, { until: stop$ }), client.keepTags(idle)))
+    await pass(1_000)
+    stop$.next()
+    while ('state' in node.tags) await pass(100)
+    observe(client.tags(busy).pipe(switchMap(() => client.drain())))
+    await pass(10_000)
+    expect(node.tags).toEqual(idle)
+  })
 })
 
 describe('any calls of tags() and keepTags, and its later values,', () => {
