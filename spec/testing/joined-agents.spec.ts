@@ -114,6 +114,20 @@ describe('test agents', () => {
     expect(statusAt(web, 'seed')).toBe('failed')
   })
 
+  it.each<[string, () => Promise<unknown>]>([
+    ['they still list it as alive', () => seed.stop()],
+    ['they have restarted alone since', () => seed.stop().then(() => web.restart({ alone: true }))],
+    ['they had restarted alone before', () => web.restart({ alone: true }).then(() => seed.stop())],
+  ])('cannot join a stopped one, although %s', async (_what, stop) => {
+    await stop()
+    const before = web.members
+    await expect(join(web, seed)).rejects.toThrow('connection refused')
+    expect(web.members).toEqual(before)
+    await seed.restart()
+    await join(web, seed)
+    expect(statusAt(web, 'seed')).toBe('alive')
+  })
+
   it('do not add up two short outages', async () => {
     await seed.restart()
     jest.advanceTimersByTime(800)
