@@ -39,6 +39,13 @@ describe('user events of a TestAgent', () => {
     ])
   })
 
+  it('keep the order of the newest of each name', async () => {
+    using connection = await opened(agent)
+    using events = await listening(connection, connection.stream('user'))
+    for (const name of ['pause', 'resume', 'pause']) agent.userEvent(name)
+    expect(await events.reaches(2)).toMatchObject([{ name: 'resume' }, { name: 'pause' }])
+  })
+
   it('reach all clients', async () => {
     using first = await opened(agent)
     using second = await opened(agent)
