@@ -74,6 +74,16 @@ it.concurrent('a dead node is reported, also after a restart has made the agent 
   await expectAlerts(here, ['alive'])
 })
 
+it.concurrent('the alert fires even if the clock is set back meanwhile', async () => {
+  await using network = await startCluster(2)
+  const [here, dead] = [network.host(1), network.host(2)]
+  await dead.powerOff()
+  await untilFailed(dead, here)
+  const hourBackAtEachReading = 'let time = Date.now(); Date.now = () => (time -= 3_600_000)\n'
+  const alert = here.node(hourBackAtEachReading + replaced(fromManual('alert.mjs'), '60_000', '100'))
+  await alert.printed(`${dead.name} has been down`)
+})
+
 it.concurrent('an agent that is down or alone is reported', async () => {
   await using network = await startCluster(SIZE)
   const here = network.host(1)
