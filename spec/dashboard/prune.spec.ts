@@ -1,0 +1,120 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { TestAgent } from 'serfx/testing'
+import type { Dashboard } from '../../examples/dashboard/server/dashboard'
+import { startCluster } from '../support/agents/cluster'
+import { serf } from '../support/agents/serf-command'
+import { until } from '../support/time/until'
+import { API, CLUSTER, dashboardOf, DB, post } from './dashboard'
+
+const statusOf = ({ cluster }: Dashboard, node: string) =>
+  cluster.state.members.find(({ name }) => name === node)?.status
+
+/** Waits for the first list of the agent. Only the members of a history have no round trip. */
+const hasListed = ({ cluster }: Dashboard) =>
+  until('the list of members', () => cluster.state.members.some(({ roundTrip }) => roundTrip !== undefined))
+
+const unknownCount = async ({ url }: Dashboard) =>
+  /^serf_members_unknown (\d+)$/m.exec(await (await fetch(`${url}metrics`)).text())?.[1]
+
+describe('while the dashboard still shows a member as failed,', () => {
+  let agent: TestAgent
+  let dashboard: Dashboard
+  beforeEach(async () => {
+    const neverDelivers = { quiescentPeriod: 600_000, coalescePeriod: 600_000 }
+    agent = await TestAgent.start({ members: [{ name: DB, status: 'failed' }], ...neverDelivers })
+    dashboard = await dashboardOf(agent, { allow: ['force-leave'] })
+    await hasListed(dashboard)
+  })
+  afterEach(async () => {
+    await dashboard.close()
+    await agent.stop()
+  })
+
+  const forceLeave = (prune: boolean) =>
+    post(`${dashboard.url}force-leave`, { node: DB, status: 'failed', prune })
+
+  it.each([
+    ['Prune', true],
+    ['Force leave', false],
+  ])('%s is refused if the agent lists it as alive', async (_button, prune) => {
+    const commands: string[] = []
+    agent.requests$.subscribe(({ command }) => commands.push(command))
+    agent.join({ name: DB })
+    const response = await forceLeave(prune)
+    expect([response.status, await response.json()]).toEqual([
+      409,
+      { error: 'It is alive now, so nothing was sent.' },
+    ])
+    expect(commands).not.toContain('force-leave')
+  })
+
+  it('Prune works right after Force leave', async () => {
+    expect([(await forceLeave(false)).status, (await forceLeave(true)).status]).toEqual([204, 204])
+    expect(agent.members.map(({ name }) => name)).not.toContain(DB)
+  })
+})
+
+describe('a member that the agent no longer lists', () => {
+  let folder: string
+  let history: string
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'serfx-history-'))
+    history = join(folder, 'agent.jsonl')
+  })
+  afterEach(() => rmSync(folder, { recursive: true }))
+
+  // Before Serf 0.11.0, an agent does not answer for 6 s while it prunes such a member, so the dashboard reconnects.
+  it('is gone if it was turned off and pruned at once, whether or not the dashboard was running', async () => {
+    const [first, second] = await startCluster({ name: API, profile: 'lan' }, { name: DB, profile: 'lan' })
+    if (!first || !second) throw new Error('no agents')
+    await using agent = first
+    await using retired = second
+    await using running = await dashboardOf(agent)
+    await using stopped = await dashboardOf(agent, { history })
+    await Promise.all([running, stopped].map(hasListed))
+    await stopped.close()
+
+    await retired.stop()
+    await serf(agent, 'force-leave', '-prune', DB)
+    await until('it is pruned', async () => !(await serf(agent, 'members')).includes(DB))
+    await using restarted = await dashboardOf(agent, { history })
+    for (const dashboard of [running, restarted]) {
+      await until('it is gone', () => statusOf(dashboard, DB) === undefined)
+      expect(await unknownCount(dashboard)).toBe('0')
+      expect(dashboard.cluster.state.events).toContainEqual(
+        expect.objectContaining({ type: 'member-reap', names: [DB] }),
+      )
+    }
+  })
+
+  const PRUNED = `serf: EventMemberReap (forced): ${DB} 10.0.0.3`
+
+  it.each<[string, (agent: TestAgent) => void]>([
+    ['it has timed out', () => undefined],
+    [
+      'it has joined again after a prune, and then timed out',
+      (agent) => {
+        agent.log(PRUNED, 'info')
+        agent.reap(DB)
+        agent.join({ name: DB })
+      },
+    ],
+    [
+      'a script has only printed a line about a prune',
+      (agent) => agent.log(`agent: output:\n[INFO] ${PRUNED}`, 'info'),
+    ],
+  ])('is unknown if %s', async (_what, prepare) => {
+    await using agent = await TestAgent.start(CLUSTER)
+    await using stopped = await dashboardOf(agent, { history })
+    await hasListed(stopped)
+    await stopped.close()
+    prepare(agent)
+    agent.fail(DB)
+    agent.reap(DB)
+    await using restarted = await dashboardOf(agent, { history })
+    await hasListed(restarted)
+    expect([statusOf(restarted, DB), await unknownCount(restarted)]).toEqual(['unknown', '1'])
+  })
+})
