@@ -1,5 +1,5 @@
 import type { Member } from 'serfx'
-import type { MemberStatus, ShownMember } from '../state'
+import { lastStatus, type ShownMember } from '../state'
 
 /** How long an unknown member stays, in ms: a day, as a failed one in Serf (serf/config.go, `ReconnectTimeout`). */
 const UNKNOWN_KEPT = 86_400_000
@@ -42,5 +42,3 @@ export function shownMembers(
 
 export const isExpired = ({ lastListed }: ShownMember): boolean =>
   lastListed !== undefined && lastListed.at < Date.now() - UNKNOWN_KEPT
-
-export const lastStatus = ({ status, lastListed }: ShownMember): MemberStatus => lastListed?.status ?? status

@@ -50,6 +50,31 @@ it.concurrent.each<[string, (page: Page) => Promise<unknown>, string]>([
   expect(await page.title()).toBe(title)
 })
 
+it.concurrent(
+  'one notification says that a member is back, although the agent has forgotten it',
+  async () => {
+    await using agent = await TestAgent.start(CLUSTER)
+    await using dashboard = await dashboardOf(agent, { page: built() })
+    await using page = await open(dashboard.url)
+    await allowNotifications(page)
+    for (const [change, name, status] of [
+      [() => agent.fail(WEB_1), WEB_1, 'failed'],
+      [() => agent.restart(), WEB_1, 'unknown'],
+      [() => agent.join({ name: WEB_1 }), WEB_1, 'alive'],
+      [() => agent.fail(DB), DB, 'failed'],
+    ] as const) {
+      await change()
+      await member(page, name, status).waitFor()
+    }
+    const titles = await page.evaluate<string[]>('notifications.map(([title]) => title)')
+    expect(titles.filter((title) => !title.includes('the cluster'))).toEqual([
+      `${WEB_1} failed`,
+      `${WEB_1} alive again`,
+      `${DB} failed`,
+    ])
+  },
+)
+
 it.concurrent('a notification does not call the dashboard lost once its server is back', async () => {
   await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built() })
