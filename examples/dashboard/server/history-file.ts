@@ -35,8 +35,8 @@ export function readHistory(file: string): History {
   }
 }
 
-/** Saves the history whenever it has changed. Returns a function that saves it once more, and stops. */
-export function keepSaving(file: string, current: () => History): () => void {
+/** Saves the history whenever it has changed, until `stop`. `save` does it at once. */
+export function keepSaving(file: string, current: () => History): { save: () => void; stop: () => void } {
   let saved: string | undefined
   let hasWarned = false
   const save = () => {
@@ -52,10 +52,7 @@ export function keepSaving(file: string, current: () => History): () => void {
   const timer = setInterval(() => {
     if (fingerprintOf(current()) !== saved) save()
   }, SAVE_INTERVAL)
-  return () => {
-    clearInterval(timer)
-    save()
-  }
+  return { save, stop: () => clearInterval(timer) }
 }
 
 /** Leaves out the round trips, which change all the time. */
