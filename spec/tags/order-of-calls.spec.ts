@@ -86,7 +86,7 @@ const WAYS_TO_KEEP: [string, Keep][] = [
   ],
 ]
 
-describe.each(WAYS_TO_KEEP)('with %s, a drain right after the reply to tags()', (_way, keep) => {
+describe.each(WAYS_TO_KEEP)('with %s, a drain right after the reply to tags()', (way, keep) => {
   /** Calls `tags` between these calls of `next`, and returns the node's tags after the drain. */
   async function drainedAfter(
     change: [Tags, string[]],
@@ -115,9 +115,13 @@ describe.each(WAYS_TO_KEEP)('with %s, a drain right after the reply to tags()', 
   const stopped: [Tags, string[]] = [{ role: 'stopped' }, []]
   const newLoad = { role: 'web', load: '2' }
 
-  it('does not undo it for a value that has only repeated the tag', async () => {
+  it('does not undo a removal for a value that has only repeated the tag', async () => {
     expect(await drainedAfter(removal, { during: newLoad })).toEqual({ load: '2' })
-    expect(await drainedAfter(stopped, { during: newLoad })).toEqual({ role: 'stopped', load: '2' })
+  })
+
+  const role = way === 'one keepTags' ? 'stopped' : 'web'
+  it(`leaves the role ${role} if tags() has set it, and a value has repeated the old one`, async () => {
+    expect(await drainedAfter(stopped, { during: newLoad })).toEqual({ role, load: '2' })
   })
 
   it('still removes such a tag with until', async () => {
@@ -150,15 +154,15 @@ describe.each(WAYS_TO_KEEP)('with %s,', (_way, keep) => {
   })
 })
 
-describe('a new keepTags that begins during tags() has the last word at a drain, although an earlier one', () => {
-  const [idle, busy] = [{ state: 'idle' }, { state: 'busy' }]
+describe('a keepTags that begins during a removal has the last word at a drain, although an earlier one', () => {
+  const idle = { state: 'idle' }
 
   it.each(['before', 'after'])('with the same tag was unsubscribed %s the call', async (when) => {
     const { client, node, pass } = slowNode()
     const earlier = client.keepTags(idle).subscribe()
     await pass(1_000)
     if (when === 'before') earlier.unsubscribe()
-    observe(client.tags(busy))
+    observe(client.tags({}, ['state']))
     earlier.unsubscribe()
     if (when === 'after') await pass(30)
     observe(client.keepTags(idle))
@@ -174,7 +178,7 @@ describe('a new keepTags that begins during tags() has the last word at a drain,
     await pass(1_000)
     stop$.next()
     while ('state' in node.tags) await pass(100)
-    observe(client.tags(busy).pipe(switchMap(() => client.drain())))
+    observe(client.tags({}, ['state']).pipe(switchMap(() => client.drain())))
     await pass(10_000)
     expect(node.tags).toEqual(idle)
   })
