@@ -70,3 +70,17 @@ needs('linux').describe.each([
     await expectEnd({ status: 'lost' })
   })
 })
+
+needs('linux').it(
+  'no further step runs at the SIGKILL for a script that has outlived the command',
+  async () => {
+    writeFileSync(folder.at('step'), `trap '' TERM; (sleep 300 &); ${STEP}`)
+    writeFileSync(folder.at('work'), `trap '' TERM; : >ignores-SIGTERM; timeout 1h sh step; : >next`)
+    const job = folder.job({ command: 'sh work && echo done', cwd: folder.path, forceKillAfterDelay: 100 })
+    withRace(() => job.start())
+    await until('the step runs', () => existsSync(folder.at('ready')))
+    expect(job.stop()).toBe('success')
+    expect(await ended(job)).toMatchObject({ status: 'finished', signal: 'SIGTERM' })
+    expect(existsSync(folder.at('next'))).toBe(false)
+  },
+)
