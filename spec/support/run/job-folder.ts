@@ -50,7 +50,7 @@ export class JobFolder {
     )
   }
 
-  /** Every Node that `call` starts, such as a supervisor, first loads this file. It finds the folder in `STEP_FOLDER`. */
+  /** Every Node that `call` starts, such as a supervisor, first loads this file. `STEP_FOLDER` names this folder. */
   withPreload<T>(file: string, call: () => T): T {
     const node = [process.execPath, '--require', file].map(quote).join(' ')
     const script = `#!/bin/sh\nSTEP_FOLDER=${quote(this.path)} exec ${node} "$@"\n`
