@@ -18,13 +18,13 @@ needs('unix').describe('SIGHUP saves the history and ends the dashboard', () => 
   }, BUILD_SPEC_TIMEOUT)
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it.each([
-    ['if it comes once', []],
-    [
-      'if a second one comes meanwhile',
-      ['--require', join(__dirname, '../fixtures/dashboard/second-sighup.cjs')],
-    ],
-  ])('%s', async (_when, preload) => {
+  const DURING_SAVE = ['--require', join(__dirname, '../fixtures/dashboard/sighup-during-save.cjs')]
+
+  it.each<[string, NodeJS.Signals, string[]]>([
+    ['if it comes once', 'SIGHUP', []],
+    ['if a second one comes meanwhile', 'SIGHUP', DURING_SAVE],
+    ['if it comes just after SIGTERM', 'SIGTERM', DURING_SAVE],
+  ])('%s', async (_when, signal, preload) => {
     await using agent = await TestAgent.start()
     const state = mkdtempSync(join(folder, 'state-'))
     const listen = `127.0.0.1:${await freePort()}`
@@ -41,7 +41,7 @@ needs('unix').describe('SIGHUP saves the history and ends the dashboard', () => 
       await reports('serf_members{status="alive"} 1')
       agent.userEvent('deploy', 'v1', { coalesce: false })
       await reports('serf_events_total{type="user"} 1')
-      dashboard.kill('SIGHUP')
+      dashboard.kill(signal)
       expect(await exited).toEqual([null, 'SIGHUP'])
       const saved = join(state, 'serfx-dashboard')
       const files = readdirSync(saved)
