@@ -6,7 +6,7 @@ import type { Dashboard } from '../../examples/dashboard/server/dashboard'
 import { startCluster } from '../support/agents/cluster'
 import { serf } from '../support/agents/serf-command'
 import { until } from '../support/time/until'
-import { API, CLUSTER, dashboardOf, DB, post } from './dashboard'
+import { API, CLUSTER, dashboardOf, DB, post, WEB_1, WEB_2 } from './dashboard'
 
 const statusOf = ({ cluster }: Dashboard, node: string) =>
   cluster.state.members.find(({ name }) => name === node)?.status
@@ -116,5 +116,33 @@ describe('a member that the agent no longer lists', () => {
     await using restarted = await dashboardOf(agent, { history })
     await hasListed(restarted)
     expect([statusOf(restarted, DB), await unknownCount(restarted)]).toEqual(['unknown', '1'])
+  })
+
+  it('is gone if the log only shows its prune after the list was read', async () => {
+    await using agent = await TestAgent.start(CLUSTER)
+    await using dashboard = await dashboardOf(agent)
+    await hasListed(dashboard)
+    agent.fail(DB)
+    await agent.restart()
+    await until('it is unknown', () => statusOf(dashboard, DB) === 'unknown')
+    // The log only has whole seconds.
+    const since = dashboard.cluster.state.members.find(({ name }) => name === DB)?.since ?? NaN
+    await until('its status is older than a second', () => Date.now() > since + 1_000)
+    agent.log(PRUNED, 'info')
+    await until('it is gone', () => statusOf(dashboard, DB) === undefined)
+    expect(dashboard.cluster.state.events[0]).toMatchObject({ type: 'member-reap', names: [DB] })
+  })
+
+  it('is unknown after a failover if the dashboard has seen it since the new agent pruned it', async () => {
+    await using standby = await TestAgent.start({ name: WEB_1 })
+    const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() - 3_600_000)
+    standby.log(PRUNED, 'info')
+    now.mockRestore()
+    await using agent = await TestAgent.start(CLUSTER)
+    await using dashboard = await dashboardOf([agent, standby])
+    await hasListed(dashboard)
+    await agent.stop()
+    await until('the list of the standby', () => statusOf(dashboard, WEB_2) === 'unknown')
+    expect(statusOf(dashboard, DB)).toBe('unknown')
   })
 })
