@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { TestAgent } from 'serfx/testing'
 import type { Dashboard } from '../../examples/dashboard/server/dashboard'
-import { startCluster } from '../support/agents/cluster'
+import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
 import { until } from '../support/time/until'
 import { API, CLUSTER, dashboardOf, DB, post, WEB_1, WEB_2 } from './dashboard'
@@ -67,13 +67,16 @@ describe('a member that the agent no longer lists', () => {
 
   // Before Serf 0.11.0, an agent does not answer for 6 s while it prunes such a member, so the dashboard reconnects.
   it('is gone if it was turned off and pruned at once, whether or not the dashboard was running', async () => {
-    const [first, second] = await startCluster({ name: API, profile: 'lan' }, { name: DB, profile: 'lan' })
-    if (!first || !second) throw new Error('no agents')
-    await using agent = first
-    await using retired = second
+    await using agent = await SerfAgent.start({ name: API, profile: 'lan' })
+    await using retired = await SerfAgent.start({ name: DB, profile: 'lan' })
     await using running = await dashboardOf(agent)
     await using stopped = await dashboardOf(agent, { history })
-    await Promise.all([running, stopped].map(hasListed))
+    const bothShow = (name: string) =>
+      until(`both show ${name}`, () => [running, stopped].every((one) => statusOf(one, name) === 'alive'))
+    await bothShow(API)
+    // This waits for the event of the join. An event during the prune can crash the agent, when a stream then ends.
+    await serf(agent, 'join', retired.gossip)
+    await bothShow(DB)
     await stopped.close()
 
     await retired.stop()
@@ -125,21 +128,20 @@ describe('a member that the agent no longer lists', () => {
     agent.fail(DB)
     await agent.restart()
     await until('it is unknown', () => statusOf(dashboard, DB) === 'unknown')
-    // The log only has whole seconds.
-    const since = dashboard.cluster.state.members.find(({ name }) => name === DB)?.since ?? NaN
-    await until('its status is older than a second', () => Date.now() > since + 1_000)
     agent.log(PRUNED, 'info')
     await until('it is gone', () => statusOf(dashboard, DB) === undefined)
     expect(dashboard.cluster.state.events[0]).toMatchObject({ type: 'member-reap', names: [DB] })
   })
 
-  it('is unknown after a failover if the dashboard has seen it since the new agent pruned it', async () => {
+  it('is unknown after a failover if it was still listed long after the new agent had pruned it', async () => {
     await using standby = await TestAgent.start({ name: WEB_1 })
-    const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() - 3_600_000)
+    const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() - 60_000)
     standby.log(PRUNED, 'info')
     now.mockRestore()
     await using agent = await TestAgent.start(CLUSTER)
-    await using dashboard = await dashboardOf([agent, standby])
+    const aliveForYears = { name: DB, addr: '10.0.0.3', tags: {}, status: 'alive', since: 1 }
+    writeFileSync(history, JSON.stringify(aliveForYears))
+    await using dashboard = await dashboardOf([agent, standby], { history })
     await hasListed(dashboard)
     await agent.stop()
     await until('the list of the standby', () => statusOf(dashboard, WEB_2) === 'unknown')
