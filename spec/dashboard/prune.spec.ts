@@ -128,23 +128,32 @@ describe('a member that the agent no longer lists', () => {
     agent.fail(DB)
     await agent.restart()
     await until('it is unknown', () => statusOf(dashboard, DB) === 'unknown')
+    // The log only has whole seconds.
+    const since = dashboard.cluster.state.members.find(({ name }) => name === DB)?.since ?? NaN
+    await until('its status is older than a second', () => Date.now() > since + 1_000)
     agent.log(PRUNED, 'info')
     await until('it is gone', () => statusOf(dashboard, DB) === undefined)
     expect(dashboard.cluster.state.events[0]).toMatchObject({ type: 'member-reap', names: [DB] })
   })
 
-  it('is unknown after a failover if it was still listed long after the new agent had pruned it', async () => {
-    await using standby = await TestAgent.start({ name: WEB_1 })
-    const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() - 60_000)
-    standby.log(PRUNED, 'info')
-    now.mockRestore()
-    await using agent = await TestAgent.start(CLUSTER)
-    const aliveForYears = { name: DB, addr: '10.0.0.3', tags: {}, status: 'alive', since: 1 }
-    writeFileSync(history, JSON.stringify(aliveForYears))
-    await using dashboard = await dashboardOf([agent, standby], { history })
-    await hasListed(dashboard)
-    await agent.stop()
-    await until('the list of the standby', () => statusOf(dashboard, WEB_2) === 'unknown')
-    expect(statusOf(dashboard, DB)).toBe('unknown')
-  })
+  it.each([
+    ['was still listed a minute after', 60_000, 3_600_000],
+    ['came back just after', 3_000, 0],
+  ])(
+    'is unknown after a failover if it %s the new agent had pruned it',
+    async (_what, prunedAgo, aliveFor) => {
+      await using standby = await TestAgent.start({ name: WEB_1 })
+      const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() - prunedAgo)
+      standby.log(PRUNED, 'info')
+      now.mockRestore()
+      const since = Date.now() - aliveFor
+      writeFileSync(history, JSON.stringify({ name: DB, addr: '10.0.0.3', tags: {}, status: 'alive', since }))
+      await using agent = await TestAgent.start(CLUSTER)
+      await using dashboard = await dashboardOf([agent, standby], { history })
+      await hasListed(dashboard)
+      await agent.stop()
+      await until('the list of the standby', () => statusOf(dashboard, WEB_2) === 'unknown')
+      expect(statusOf(dashboard, DB)).toBe('unknown')
+    },
+  )
 })
