@@ -1,6 +1,5 @@
-import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { TestAgent } from 'serfx/testing'
@@ -15,6 +14,7 @@ import { needs } from '../support/run/needs'
 import { runFolder } from '../support/run/run-folder'
 import { until } from '../support/time/until'
 import { API, dashboardOf, WEB_1 } from './dashboard'
+import { proxyOf } from './proxy'
 
 const FOR_ALL = { config: { event_handlers: ['exit 0'] } }
 const MISSING = 'dashboard: lines may be missing here'
@@ -37,42 +37,6 @@ async function connected(agent: Parameters<typeof dashboardOf>[0]) {
   const dashboard = await dashboardOf(agent)
   await until('the agent', () => dashboard.cluster.state.connection.status === 'ready')
   return dashboard
-}
-
-/** Passes connections on to the agent. `forward` gets each chunk, and the socket that it is meant for. */
-async function proxyOf(
-  agent: { host: string; port: number },
-  forward: (chunk: Buffer, to: Socket, isRequest: boolean) => unknown = (chunk, to) => to.write(chunk),
-) {
-  const sockets = new Set<Socket>()
-  let isCut = false
-  const server = createServer((client) => {
-    if (isCut) return void client.destroy()
-    const upstream = connect(agent.port, agent.host)
-    for (const [from, to] of [
-      [client, upstream],
-      [upstream, client],
-    ] as const) {
-      sockets.add(from.setNoDelay())
-      from.on('data', (chunk) => forward(chunk, to, from === client))
-      from.on('error', () => undefined).on('close', () => to.destroy())
-    }
-  }).listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const cut = () => {
-    isCut = true
-    for (const socket of sockets) socket.destroy()
-  }
-  return {
-    host: '127.0.0.1',
-    port: (server.address() as AddressInfo).port,
-    cut,
-    heal: () => (isCut = false),
-    [Symbol.dispose]: () => {
-      cut()
-      server.close()
-    },
-  }
 }
 
 it.concurrent("counts events from the log, but neither old lines nor a script's output", async () => {
