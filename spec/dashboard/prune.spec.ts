@@ -65,7 +65,6 @@ describe('a member that the agent no longer lists', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  // Before Serf 0.11.0, an agent does not answer for 6 s while it prunes such a member, so the dashboard reconnects.
   it('is gone if it was turned off and pruned at once, whether or not the dashboard was running', async () => {
     await using agent = await SerfAgent.start({ name: API, profile: 'lan' })
     await using retired = await SerfAgent.start({ name: DB, profile: 'lan' })
@@ -74,7 +73,6 @@ describe('a member that the agent no longer lists', () => {
     const bothShow = (name: string) =>
       until(`both show ${name}`, () => [running, stopped].every((one) => statusOf(one, name) === 'alive'))
     await bothShow(API)
-    // This waits for the event of the join. An event during the prune can crash the agent, when a stream then ends.
     await serf(agent, 'join', retired.gossip)
     await bothShow(DB)
     await stopped.close()
