@@ -95,8 +95,8 @@ it.concurrent.each([
   using tunnel = await slowTunnelTo(agent)
   await using dashboard = await connected(tunnel)
 
-  // The dashboard reads the list of members every 5 s.
-  const congestion = tunnel.congestAt(text)
+  // The dashboard reads the list of members every 5 s, and gives up after 4 s of silence.
+  const congestion = tunnel.congest({ at: text, duration: 6_000, oneQueue: true })
   for (let count = 0; count < burst; count++) agent.userEvent('purge', `${count}`, { coalesce: false })
   expect(await statusesDuring(dashboard, congestion)).toEqual([200])
   // The log has had to wait too.
@@ -104,6 +104,18 @@ it.concurrent.each([
   agent.userEvent('afterwards', '', { coalesce: false })
   await until('all events', () => userEventsOf(dashboard) > burst)
   expect([userEventsOf(dashboard), gapsOf(dashboard)]).toEqual([burst + 1, []])
+})
+
+it.concurrent('reconnects and shows a gap if a slow link cannot keep up with the events', async () => {
+  await using agent = await TestAgent.start({ name: API, members: webServers(2) })
+  using tunnel = await slowTunnelTo(agent)
+  await using dashboard = await connected(tunnel)
+  void tunnel.congest({ at: 'Coalesce', duration: Infinity, oneQueue: false })
+  for (let count = 0; count < 500; count++) agent.userEvent('purge', `${count}`, { coalesce: false })
+  agent.fail('web-1')
+  const { cluster } = dashboard
+  await until('the failure', () => cluster.state.members.some(({ status }) => status === 'failed'), 40_000)
+  expect(gapsOf(dashboard)).toEqual(['reconnected'])
 })
 
 it.concurrent.each<[string, (socket: Socket) => void, string]>([

@@ -1,25 +1,31 @@
 import type { Socket } from 'node:net'
 import { proxyOf } from './proxy'
 
-/** In ms. This is more than the 4 s of silence after which an agent is down, and less than the timeout of a command. */
-const CONGESTION = 6_000
+interface Congestion {
+  /** It begins with the next chunk from the agent that contains this text. */
+  at: string
+  /** In ms. */
+  duration: number
+  /** Whether all connections wait in one queue, as in SSH. Otherwise only the one with that chunk is slow. */
+  oneQueue: boolean
+}
 
-/**
- * A tunnel with one queue for the replies of all connections, as in SSH. After `congestAt(text)`, the next chunk with
- * that text begins a congestion, during which the queue only lets a few bytes through at a time.
- */
+/** A tunnel that only lets a few of the agent's bytes through at a time while it is congested. */
 export async function slowTunnelTo(agent: { host: string; port: number }) {
   const queue: { to: Socket; bytes: Buffer }[] = []
-  let planned: { text: string; onEnd: (waiting: number) => void } | undefined
+  let planned: (Congestion & { onEnd: (waiting: number) => void }) | undefined
+  let isSlow: (to: Socket) => boolean = () => false
   let timer: NodeJS.Timeout | undefined
 
-  function congest(onEnd: (waiting: number) => void): void {
-    const end = Date.now() + CONGESTION
+  function begin({ duration, oneQueue, onEnd }: NonNullable<typeof planned>, first: Socket): void {
+    const end = Date.now() + duration
+    planned = undefined
+    isSlow = (to) => oneQueue || to === first
     timer = setInterval(() => {
       trickle()
       if (Date.now() < end) return
       clearInterval(timer)
-      timer = undefined
+      isSlow = () => false
       onEnd(new Set(queue.map(({ to }) => to)).size)
       for (const { to, bytes } of queue.splice(0)) to.write(bytes)
     }, 50)
@@ -34,15 +40,16 @@ export async function slowTunnelTo(agent: { host: string; port: number }) {
   }
 
   const proxy = await proxyOf(agent, (chunk, to, isRequest) => {
-    if (!isRequest && planned && chunk.includes(planned.text)) {
-      congest(planned.onEnd)
-      planned = undefined
-    }
-    return timer && !isRequest ? queue.push({ to, bytes: chunk }) : to.write(chunk)
+    if (!isRequest && planned && chunk.includes(planned.at)) begin(planned, to)
+    return !isRequest && isSlow(to) ? queue.push({ to, bytes: chunk }) : to.write(chunk)
   })
   return {
     ...proxy,
     /** Resolves at the end of the congestion, with the number of connections that were still waiting. */
-    congestAt: (text: string) => new Promise<number>((onEnd) => (planned = { text, onEnd })),
+    congest: (congestion: Congestion) => new Promise<number>((onEnd) => (planned = { ...congestion, onEnd })),
+    [Symbol.dispose]: () => {
+      clearInterval(timer)
+      proxy[Symbol.dispose]()
+    },
   }
 }
