@@ -106,6 +106,18 @@ it.concurrent.each([
   expect([userEventsOf(dashboard), gapsOf(dashboard)]).toEqual([burst + 1, []])
 })
 
+it.concurrent('stays connected while the events that an agent has held back come slowly', async () => {
+  await using agent = await TestAgent.start({ name: API })
+  using tunnel = await slowTunnelTo(agent)
+  await using dashboard = await connected(tunnel)
+  // As after a prune, only the log has arrived for a while. The events then take longer than a reply may usually wait.
+  const congestion = tunnel.congest({ at: 'Coalesce', silence: 8_000, duration: 22_000, oneQueue: false })
+  for (let count = 0; count < 500; count++) agent.userEvent('purge', `${count}`, { coalesce: false })
+  expect(await statusesDuring(dashboard, congestion)).toEqual([200])
+  await until('all events', () => userEventsOf(dashboard) === 500)
+  expect(gapsOf(dashboard)).toEqual([])
+})
+
 it.concurrent('reconnects and shows a gap if a slow link cannot keep up with the events', async () => {
   await using agent = await TestAgent.start({ name: API, members: webServers(2) })
   using tunnel = await slowTunnelTo(agent)

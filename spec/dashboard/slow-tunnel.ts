@@ -6,6 +6,8 @@ interface Congestion {
   at: string
   /** In ms. */
   duration: number
+  /** For how many of these ms nothing gets through at first. Default: 0. */
+  silence?: number
   /** Whether all connections wait in one queue, as in SSH. Otherwise only the one with that chunk is slow. */
   oneQueue: boolean
 }
@@ -17,13 +19,16 @@ export async function slowTunnelTo(agent: { host: string; port: number }) {
   let isSlow: (to: Socket) => boolean = () => false
   let timer: NodeJS.Timeout | undefined
 
-  function begin({ duration, oneQueue, onEnd }: NonNullable<typeof planned>, first: Socket): void {
-    const end = Date.now() + duration
+  function begin(
+    { duration, silence = 0, oneQueue, onEnd }: NonNullable<typeof planned>,
+    first: Socket,
+  ): void {
+    const start = Date.now()
     planned = undefined
     isSlow = (to) => oneQueue || to === first
     timer = setInterval(() => {
-      trickle()
-      if (Date.now() < end) return
+      if (Date.now() >= start + silence) trickle()
+      if (Date.now() < start + duration) return
       clearInterval(timer)
       isSlow = () => false
       onEnd(new Set(queue.map(({ to }) => to)).size)

@@ -9,10 +9,12 @@ import {
   map,
   merge,
   type Observable,
-  scan,
+  skipUntil,
   Subject,
   switchMap,
+  tap,
   timeInterval,
+  timer,
 } from 'rxjs'
 import { type ConnectionOptions, TimeoutError } from 'serfx'
 
@@ -20,8 +22,8 @@ import { type ConnectionOptions, TimeoutError } from 'serfx'
 const SILENT_SECONDS = 4
 /** How long a reply may wait behind other data, in ms. */
 const MAX_BACKLOG = 10_000
-/** A connection that is silent for this long has no backlog, in ms. This is less than the 6 s of a prune. */
-const IDLE = 3_000
+/** For how long that limit is lifted after a prune, in ms. The events that were held back then come all at once. */
+const CATCH_UP = 60_000
 /** As in lib/connection/socket.ts. By default, Node tries each address of a host name for only 250 ms. */
 const SOCKET_OPTIONS = { noDelay: true, autoSelectFamilyAttemptTimeout: 1_500 }
 
@@ -41,8 +43,8 @@ export function watchedSocket(): WatchedSocket {
 }
 
 /**
- * Errors when all these sockets have been silent for `SILENT_SECONDS`, counted from their next read on. One alone
- * proves nothing: during a prune only the log arrives, and in a tunnel with one queue, the log waits behind a burst.
+ * Errors when all these sockets have been silent for `SILENT_SECONDS`. The count starts at the first read. One silent
+ * socket proves nothing: during a prune only the log arrives, and in a tunnel with one queue, it waits behind a burst.
  */
 export const failOnSilence = (...sockets: WatchedSocket[]): Observable<never> =>
   merge(...sockets.map(({ read$ }) => read$)).pipe(
@@ -54,15 +56,21 @@ export const failOnSilence = (...sockets: WatchedSocket[]): Observable<never> =>
   )
 
 /**
- * Errors when the socket has kept reading for `MAX_BACKLOG`; race it against a reply. If a slow link cannot keep up
- * with the events, only a new connection skips them. Otherwise the page would be minutes behind, without a warning.
+ * Returns an Observable to race against each reply. It errors if the reply is stuck behind other data: when a slow link
+ * cannot keep up with the events, only a new connection skips them. The page would otherwise be minutes behind.
  */
-export const failOnBacklog = ({ read$ }: WatchedSocket): Observable<never> =>
-  read$.pipe(
+export function backlogCheck({ read$ }: WatchedSocket): Observable<never> {
+  let catchUpEnd = 0
+  return read$.pipe(
     timeInterval(),
-    scan((busyFor, { interval: pause }) => (pause < IDLE ? busyFor + pause : 0), 0),
-    first((busyFor) => busyFor > MAX_BACKLOG),
+    tap(({ interval: silence }) => {
+      // The log must have kept arriving, as during a prune, or `failOnSilence` would have ended the connection.
+      if (silence >= SILENT_SECONDS * 1_000) catchUpEnd = performance.now() + CATCH_UP
+    }),
+    skipUntil(timer(MAX_BACKLOG)),
+    first(() => performance.now() > catchUpEnd),
     map(() => {
       throw new TimeoutError(`a reply has waited behind other data for ${MAX_BACKLOG} ms`)
     }),
   )
+}
