@@ -111,6 +111,35 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'tags', variant: 0 },
     ],
   },
+  'tags times out late behind checks that have the same deadline, and get 1 ms each': {
+    options: { timeout: 300 },
+    steps: [
+      { name: 'members', variant: 0, pause: 1 },
+      { name: 'freeze', variant: 3 },
+      ...Array<Step>(4).fill({ name: 'keepTags', variant: 0 }),
+      { name: 'tags', variant: 0, pause: 4_000 },
+    ],
+  },
+  'tags times out late behind checks that an overdue last change has made overdue too': {
+    options: { timeout: 300 },
+    steps: [
+      { name: 'keepTags', variant: 1, pause: 1 },
+      { name: 'freeze', variant: 3 },
+      { name: 'until', variant: 0, pause: 250 },
+      { name: 'keepTags', variant: 0, pause: 100 },
+      ...Array<Step>(3).fill({ name: 'keepTags', variant: 0 }),
+      { name: 'tags', variant: 0, pause: 4_000 },
+    ],
+  },
+  'tags times out late behind one check that another tags has made overdue, with the default timeouts': {
+    steps: [
+      { name: 'keepTags', variant: 0, pause: 2_900 },
+      { name: 'freeze', variant: 3 },
+      { name: 'tags', variant: 0, pause: 150 },
+      { name: 'tags', variant: 0, pause: 19_000 },
+      { name: 'freeze', variant: 3, pause: 65_000 },
+    ],
+  },
   'drain fails the waiting commands after a block has timed out the first connection': {
     options: { timeout: 2_000, waitOnFirstConnect: true, watchDrops: false },
     steps: [
@@ -134,5 +163,24 @@ it('the run fails when a map stays with the previous agent after a failover', as
   expect(await random(['--plan', plan], withFault('members-of-previous-agent'))).toEqual({
     status: 1,
     output: expect.stringContaining('Emits a map of all members by name, as the agent lists them'),
+  })
+})
+
+it.each([
+  ['ignores its timeout', 'tags-without-timeout'],
+  ['waits for as long as the check ahead of it hangs', 'stats-without-timeout'],
+])('the run fails when a tags behind keepTags %s', async (_, fault) => {
+  const plan = planOf({
+    options: { timeout: 300 },
+    steps: [
+      { name: 'keepTags', variant: 0, pause: 2_900 },
+      { name: 'freeze', variant: 3, pause: 150 },
+      { name: 'tags', variant: 0, pause: 65_000 },
+    ],
+  })
+  expect((await random(['--plan', plan])).status).toBe(0)
+  expect(await random(['--plan', plan], withFault(fault))).toEqual({
+    status: 1,
+    output: expect.stringMatching(/The time counts from the subscription.*\n.*\ntags /),
   })
 })

@@ -25,33 +25,16 @@ export function unconfirmedAnswers({ uses }: World): ArrivedQuery[] {
     .filter(({ text }) => !answering.some(({ server }) => server?.passedOnAt.has(text)))
 }
 
-/** A `tags` only notices its timeout in its turn. These are the `keepTags` calls that may have delayed that turn. */
-function keepTagsAhead({ began, error, tag }: Use, world: World, timeout: number): Use[] {
+/**
+ * By how many ms a `tags` that was never sent may time out late. It only notices its timeout in its turn, and each
+ * `keepTags` ahead of it can wait up to 5 s longer for an agent that does not reply. A check that is overdue in its own
+ * turn gets an extension even without a block (`timeUntil`), and a last change has a limit of the same length.
+ */
+export function delayBehindKeepTags({ began, error, tag }: Use, world: World, timeout: number): number {
   const hasMissedTurn = tag !== undefined && error?.code === 'TIMEOUT' && error.notSent
-  if (!hasMissedTurn || !world.hasHadFault) return []
-  return world.uses.filter(
+  if (!hasMissedTurn || !world.hasHadFault) return 0
+  const ahead = world.uses.filter(
     (use) => use.keeper && use.began <= began && (use.endedAt ?? Infinity) > began + timeout,
   )
-}
-
-/**
- * By how many ms a `tags` may time out late behind `keepTags` calls that end. Each of them asks the other programs, and
- * then makes its last change with a new timeout, which can end after that of the `tags`. It gives up after 5 s.
- */
-export function delayBehindLastChanges(tags: Use, world: World, timeout: number): number {
-  const ending = keepTagsAhead(tags, world, timeout).filter(
-    ({ keeper }) => (keeper?.releasedAt ?? world.endingAt ?? Infinity) <= tags.began,
-  )
-  return Math.min(ending.length * timeout, Math.max(0, 5_000 - timeout))
-}
-
-/**
- * By how many ms a `tags` may time out late behind the checks of `keepTags`, even long after a block. A check that the
- * block has made overdue gets an extension for each of its two requests, which makes the next check overdue too.
- */
-export function delayBehindOverdueChecks(tags: Use, world: World, timeout: number): number {
-  const hasBlockedCheck = world.uses.some(
-    ({ began, endedAt = Infinity, keeper }) => keeper && world.blocks.anyDuring(began, endedAt),
-  )
-  return hasBlockedCheck ? keepTagsAhead(tags, world, timeout).length * 2 * LONGEST_EXTENSION : 0
+  return ahead.length * LONGEST_EXTENSION
 }

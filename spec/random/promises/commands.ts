@@ -5,7 +5,7 @@ import { QUERY_TIME } from '../simulated-agent'
 import type { Use } from '../use'
 import { now } from '../virtual-time'
 import type { World } from '../world'
-import { delayBehindLastChanges, delayBehindOverdueChecks } from './allowances'
+import { delayBehindKeepTags } from './allowances'
 import { type ManualPromise, onEitherEnd } from './promise'
 
 /** These say something about the cluster, and need no fault. */
@@ -79,9 +79,7 @@ export const COMMAND_PROMISES: ManualPromise[] = [
       const { began, commands = Infinity, queries = 0 } = use
       const timeout = timeoutOf(use, world)
       const limit = commands * (timeout + 2) + queries * (QUERY_TIME + AFTER_DEADLINE)
-      const delay =
-        delayBehindLastChanges(use, world, timeout) + delayBehindOverdueChecks(use, world, timeout)
-      const extended = limit + extensionOf(use, world) + delay
+      const extended = limit + extensionOf(use, world) + delayBehindKeepTags(use, world, timeout)
       ok(
         world.blocks.unblockedSince(began) <= extended,
         `it has taken more than ${extended} ms outside of blocks`,
