@@ -22,6 +22,24 @@ const PLANS: Record<string, Partial<Plan>> = {
       { name: 'signal', variant: 27, inner: { name: 'membership', variant: 0, at: 'value' } },
     ],
   },
+  'the stream of keepTags is opened again after the callbacks for `connecting` have joined and left it': {
+    options: { watchDrops: true },
+    steps: [
+      { name: 'signal', variant: 2, inner: { name: 'keepTags', variant: 1, at: 'value' } },
+      { name: 'signal', variant: 2, inner: { name: 'until', variant: 0, at: 'value' } },
+      { name: 'membership', variant: 0, pause: 1 },
+      { name: 'keepTags', variant: 0 },
+    ],
+  },
+  'a stream of events is opened again after the callbacks for `connecting` have joined and left it': {
+    options: { watchDrops: true },
+    steps: [
+      { name: 'signal', variant: 2, inner: { name: 'listen', variant: 0, at: 'value' } },
+      { name: 'signal', variant: 2, inner: { name: 'unsubscribe', variant: 3, at: 'value' } },
+      { name: 'listen', variant: 0, pause: 1 },
+      { name: 'listen', variant: 0 },
+    ],
+  },
   'drain waits for a query whose subscriber has left before its answer was confirmed': {
     steps: [
       { name: 'serve', variant: 0, pause: 1, around: 'take(1)' },

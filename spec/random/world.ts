@@ -67,6 +67,8 @@ export class World {
   wasCutShort = false
   /** Whether it was closed in the callback for `connecting`, which runs inside the `subscribe` that needs the agent. */
   wasClosedInsideSubscribe = false
+  /** How often the callbacks for `connecting` have subscribed to an endless call, and have also ended it. */
+  streamsLeftInsideSubscribe = 0
   /** Whether an attempt at the first connection has timed out at the end of a block, which needs no fault. */
   hasBlockedFirstConnection = false
   /** How many ids have been handed out. */
@@ -165,8 +167,7 @@ export class World {
   private onStatus(status: ClientStatus): void {
     this.statuses.push(status)
     if (status === 'connecting') {
-      this.isInsideSubscribe = true
-      queueMicrotask(() => (this.isInsideSubscribe = false))
+      this.markInsideSubscribe()
     } else if (status === 'ready') {
       this.connectedAt.push(now())
       this.attempts = 0
@@ -178,6 +179,16 @@ export class World {
       this.closedAt = now()
       this.wasClosedInsideSubscribe = this.isInsideSubscribe
     }
+  }
+
+  private markInsideSubscribe(): void {
+    const earlierUses = this.uses.length
+    this.isInsideSubscribe = true
+    queueMicrotask(() => {
+      this.isInsideSubscribe = false
+      const streams = this.uses.slice(earlierUses).filter(({ isEndless }) => isEndless)
+      if (streams.some(({ ended, keeper }) => ended ?? keeper?.releasedAt)) this.streamsLeftInsideSubscribe++
+    })
   }
 
   /** The agents share the process, so a block freezes them too. That is a fault once it can cost the connection. */

@@ -38,3 +38,11 @@ export function delayBehindKeepTags({ began, error, tag }: Use, world: World, ti
   )
   return ahead.length * LONGEST_EXTENSION
 }
+
+/**
+ * How many streams may be opened a second time. With `watchDrops`, the client begins to connect before a new stream has
+ * counted its first subscriber. If the callbacks for `connecting` join that stream and leave it again, `SharedStreams`
+ * forgets it. It still runs for its first subscriber, but the next one opens another.
+ */
+export const forgottenStreams = ({ plan, streamsLeftInsideSubscribe }: World): number =>
+  plan.options.watchDrops ? streamsLeftInsideSubscribe : 0

@@ -2,6 +2,7 @@ import { deepEqual, equal, fail, ok } from 'node:assert/strict'
 import type { SerfEvent } from 'serfx'
 import type { ArrivedQuery, Server, Use } from '../use'
 import type { World } from '../world'
+import { forgottenStreams } from './allowances'
 import { CODES } from './commands'
 import type { ManualPromise } from './promise'
 
@@ -58,13 +59,15 @@ export const STREAM_PROMISES: ManualPromise[] = [
   },
   {
     says: 'shares one stream among all subscribers of a filter, and keeps it for at least 30 s',
-    atEnd({ hasHadFault, requests }) {
+    atEnd(world) {
       const openedAt = new Map<string, number>()
-      for (const { filter, at } of hasHadFault ? [] : requests) {
+      const reopened: string[] = []
+      for (const { filter, at } of world.hasHadFault ? [] : world.requests) {
         if (filter === undefined) continue
-        ok(at - (openedAt.get(filter) ?? 0) >= 30_000, `it has opened ${filter} again`)
+        if (at - (openedAt.get(filter) ?? 0) < 30_000) reopened.push(filter)
         openedAt.set(filter, at)
       }
+      ok(reopened.length <= forgottenStreams(world), `it has opened ${reopened.join(' and ')} again`)
     },
   },
   {
