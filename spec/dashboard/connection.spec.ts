@@ -10,26 +10,13 @@ import { serf } from '../support/agents/serf-command'
 import { valuesOf } from '../support/observe/values'
 import { block } from '../support/time/blocked'
 import { until } from '../support/time/until'
-import { API, dashboardOf, WEB_1 } from './dashboard'
+import { API, connected, dashboardOf, gapsOf, userEventsOf, WEB_1 } from './dashboard'
 import { proxyOf } from './proxy'
 import { slowTunnelTo } from './slow-tunnel'
 
 jest.setTimeout(PRUNE_DEADLINE)
 
 const webServers = (length: number) => Array.from({ length }, (_, index) => ({ name: `web-${index + 1}` }))
-
-const gapsOf = ({ cluster }: Dashboard) =>
-  cluster.state.events.filter(({ type }) => type === 'gap').flatMap(({ names }) => names)
-
-const userEventsOf = ({ cluster }: Dashboard) => cluster.eventTotals.get('user') ?? 0
-
-/** The round trips arrive after the streams have been opened. */
-async function connected(agent: Parameters<typeof dashboardOf>[0]) {
-  const dashboard = await dashboardOf(agent)
-  const { cluster } = dashboard
-  await until('the members', () => cluster.state.members.some(({ roundTrip }) => roundTrip !== undefined))
-  return dashboard
-}
 
 /** Asks for `/healthz` until `work` has ended, and returns each status that it has seen. */
 function statusesDuring({ url }: Dashboard, work: Promise<unknown>): Promise<number[]> {

@@ -10,6 +10,7 @@ import {
 } from '../../examples/dashboard/server/dashboard'
 import { addressOf } from '../../examples/dashboard/server/options'
 import { BUILD_SPEC_TIMEOUT, runToEnd } from '../support/run/run-to-end'
+import { until } from '../support/time/until'
 
 const EXAMPLE = join(__dirname, '../../examples/dashboard')
 
@@ -50,6 +51,19 @@ export async function dashboardOf(
   let closed: Promise<void> | undefined
   const close = () => (closed ??= dashboard.close())
   return { ...dashboard, close, [Symbol.asyncDispose]: close }
+}
+
+export const gapsOf = ({ cluster }: Dashboard) =>
+  cluster.state.events.filter(({ type }) => type === 'gap').flatMap(({ names }) => names)
+
+export const userEventsOf = ({ cluster }: Dashboard) => cluster.eventTotals.get('user') ?? 0
+
+/** A dashboard whose streams are open. The round trips arrive after that. */
+export async function connected(...args: Parameters<typeof dashboardOf>) {
+  const dashboard = await dashboardOf(...args)
+  const { cluster } = dashboard
+  await until('the members', () => cluster.state.members.some(({ roundTrip }) => roundTrip !== undefined))
+  return dashboard
 }
 
 /** Builds the page and starts a browser for the specs of a file. */
