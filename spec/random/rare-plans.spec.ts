@@ -34,10 +34,10 @@ const PLANS: Record<string, Partial<Plan>> = {
   'a stream of events is opened again after the callbacks for `connecting` have joined and left it': {
     options: { watchDrops: true },
     steps: [
-      { name: 'signal', variant: 2, inner: { name: 'listen', variant: 0, at: 'value' } },
+      { name: 'signal', variant: 2, inner: { name: 'listen', variant: 2, at: 'value' } },
       { name: 'signal', variant: 2, inner: { name: 'unsubscribe', variant: 3, at: 'value' } },
-      { name: 'listen', variant: 0, pause: 1 },
-      { name: 'listen', variant: 0 },
+      { name: 'listen', variant: 2, pause: 1 },
+      { name: 'listen', variant: 2 },
     ],
   },
   'drain waits for a query whose subscriber has left before its answer was confirmed': {

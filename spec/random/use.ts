@@ -37,6 +37,8 @@ export interface Facts {
   queries?: number
   /** How often its id may reach an agent. */
   effects?: number
+  /** The filter of the stream that it subscribes to at once, as the agent gets it. */
+  filter?: string
   /** For `drain`. */
   timeout?: number | undefined
   /** For `tags`: the name of a tag that it sets. */

@@ -67,8 +67,8 @@ export class World {
   wasCutShort = false
   /** Whether it was closed in the callback for `connecting`, which runs inside the `subscribe` that needs the agent. */
   wasClosedInsideSubscribe = false
-  /** How often the callbacks for `connecting` have subscribed to an endless call, and have also ended it. */
-  streamsLeftInsideSubscribe = 0
+  /** The uses that the callbacks for `connecting` have both begun and ended. */
+  readonly endedInsideSubscribe: Use[] = []
   /** Whether an attempt at the first connection has timed out at the end of a block, which needs no fault. */
   hasBlockedFirstConnection = false
   /** How many ids have been handed out. */
@@ -186,8 +186,8 @@ export class World {
     this.isInsideSubscribe = true
     queueMicrotask(() => {
       this.isInsideSubscribe = false
-      const streams = this.uses.slice(earlierUses).filter(({ isEndless }) => isEndless)
-      if (streams.some(({ ended, keeper }) => ended ?? keeper?.releasedAt)) this.streamsLeftInsideSubscribe++
+      const begun = this.uses.slice(earlierUses)
+      this.endedInsideSubscribe.push(...begun.filter(({ ended, keeper }) => ended ?? keeper?.releasedAt))
     })
   }
 

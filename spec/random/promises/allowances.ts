@@ -28,7 +28,7 @@ export function unconfirmedAnswers({ uses }: World): ArrivedQuery[] {
 /**
  * By how many ms a `tags` that was never sent may time out late. It only notices its timeout in its turn, and each
  * `keepTags` ahead of it can wait up to 5 s longer for an agent that does not reply. A check that is overdue in its own
- * turn gets an extension even without a block (`timeUntil`), and a last change has a limit of the same length.
+ * turn gets an extension even without a block (`timeUntil`), and a last change gives up after 5 s.
  */
 export function delayBehindKeepTags({ began, error, tag }: Use, world: World, timeout: number): number {
   const hasMissedTurn = tag !== undefined && error?.code === 'TIMEOUT' && error.notSent
@@ -40,9 +40,9 @@ export function delayBehindKeepTags({ began, error, tag }: Use, world: World, ti
 }
 
 /**
- * How many streams may be opened a second time. With `watchDrops`, the client begins to connect before a new stream has
- * counted its first subscriber. If the callbacks for `connecting` join that stream and leave it again, `SharedStreams`
- * forgets it. It still runs for its first subscriber, but the next one opens another.
+ * The filters whose streams may be opened once more. With `watchDrops`, the client begins to connect before a new
+ * stream has counted its first subscriber. If the callbacks for `connecting` join that stream and leave it again,
+ * `SharedStreams` forgets it. It still runs for its first subscriber, but the next one opens another.
  */
-export const forgottenStreams = ({ plan, streamsLeftInsideSubscribe }: World): number =>
-  plan.options.watchDrops ? streamsLeftInsideSubscribe : 0
+export const forgottenStreams = ({ plan, endedInsideSubscribe }: World): Set<string> =>
+  new Set(plan.options.watchDrops ? endedInsideSubscribe.flatMap(({ filter }) => filter ?? []) : [])

@@ -61,13 +61,13 @@ export const STREAM_PROMISES: ManualPromise[] = [
     says: 'shares one stream among all subscribers of a filter, and keeps it for at least 30 s',
     atEnd(world) {
       const openedAt = new Map<string, number>()
-      const reopened: string[] = []
+      const forgotten = forgottenStreams(world)
       for (const { filter, at } of world.hasHadFault ? [] : world.requests) {
         if (filter === undefined) continue
-        if (at - (openedAt.get(filter) ?? 0) < 30_000) reopened.push(filter)
+        if (at - (openedAt.get(filter) ?? 0) < 30_000)
+          ok(forgotten.delete(filter), `it has opened ${filter} again`)
         openedAt.set(filter, at)
       }
-      ok(reopened.length <= forgottenStreams(world), `it has opened ${reopened.join(' and ')} again`)
     },
   },
   {

@@ -13,6 +13,7 @@ import {
   tap,
 } from 'rxjs'
 import { type MembershipOptions, parse, type QueryEvent, respond, type SerfError } from 'serfx'
+import { NO_EVENTS } from '../../../lib/protocol/calls/events'
 import { QUERY_TIME } from '../simulated-agent'
 import type { Keeper, Server } from '../use'
 import { now, sleep } from '../virtual-time'
@@ -62,8 +63,10 @@ export const CALLS: Steps = {
 
   listen: {
     weight: 10,
-    run: ({ client }, variant) =>
-      endless(client.stream(choose(variant, 'user', 'user:e', ['user', 'query:q0']))),
+    run({ client }, variant) {
+      const filters = choose(variant, 'user', 'user:e', ['user', 'query:q0'])
+      return { ...endless(client.stream(filters)), filter: String(filters) }
+    },
   },
   serve: { weight: 10, run: serve },
   monitor: { weight: 4, run: ({ client }) => endless(client.monitor('info')) },
@@ -71,7 +74,7 @@ export const CALLS: Steps = {
     weight: 6,
     run({ client }, variant) {
       const options: MembershipOptions = choose(variant, {}, { resync: 0 }, { rejoinGrace: 0 })
-      return { ...endless(client.membership(options)), options }
+      return { ...endless(client.membership(options)), filter: NO_EVENTS, options }
     },
   },
 
@@ -163,7 +166,7 @@ function keepTags(world: World, variant: number, id: string): Call {
   const tags$ = new BehaviorSubject(tagsOf(id))
   const keeper = { tags$, until$, untilDraining: until === client.draining$, names: [`k${id}`] }
   const recorded$ = tags$.pipe(tap(({ role = '' }) => world.roles.push({ role, keeper })))
-  return { ...endless(client.keepTags(recorded$, { until })), keeper }
+  return { ...endless(client.keepTags(recorded$, { until })), filter: NO_EVENTS, keeper }
 }
 
 /** Takes longer than `drain` waits for a query that nobody works on. */
@@ -196,7 +199,8 @@ function serve(world: World, variant: number): Call {
   )
   const answers = parser !== refuse && answer !== decline
   const server: Server = { answers, arrived: [], passedOnAt: new Map(), errors: [] }
-  const source$ = world.client.stream(variant < 45 ? 'query:q0' : 'query:q1').pipe(
+  const queries = variant < 45 ? 'query:q0' : 'query:q1'
+  const source$ = world.client.stream(queries).pipe(
     tap(({ text }) => server.arrived.push({ text, at: now(), calm: world.calm })),
     tap((query) => world.markDelivered(query)),
     // Some queries are outside of `parse` and `respond` for a while.
@@ -205,5 +209,5 @@ function serve(world: World, variant: number): Call {
     respond(answer, { onError: (error) => void server.errors.push(error as SerfError) }),
     tap(({ text }) => server.passedOnAt.set(text, now())),
   )
-  return { ...endless(source$), server }
+  return { ...endless(source$), filter: queries, server }
 }
