@@ -13,7 +13,7 @@ describe('with ten events a second and a round trip of 2 s, the dashboard', () =
   /** The last events of a round trip may only be read in the next one. */
   const STRAGGLERS = 5
 
-  // RxJS schedules with `setInterval`. That clock runs as usual, but also jumps over the pause after each event.
+  // RxJS schedules with `setInterval`. That clock runs as usual, but also jumps by 100 ms after each event.
   beforeEach(() =>
     jest.useFakeTimers({
       advanceTimers: true,
@@ -82,7 +82,7 @@ describe('with ten events a second and a round trip of 2 s, the dashboard', () =
   })
 })
 
-it("begins a query's countdown when it is sent, and does not restart it at a response", async () => {
+it("a query's countdown begins when it is sent, and does not restart at a response", async () => {
   const timeout = 30_000
   const tags = { role: 'api' }
   await using agent = await SerfAgent.start({ name: API, config: { tags } })
