@@ -58,7 +58,7 @@ export const gapsOf = ({ cluster }: Dashboard) =>
 
 export const userEventsOf = ({ cluster }: Dashboard) => cluster.eventTotals.get('user') ?? 0
 
-/** A dashboard whose streams are open. The round trips arrive after that. */
+/** Waits for a member's `roundTrip`, which only arrives after the dashboard has opened its streams. */
 export async function connected(...args: Parameters<typeof dashboardOf>) {
   const dashboard = await dashboardOf(...args)
   const { cluster } = dashboard

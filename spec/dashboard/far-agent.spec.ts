@@ -10,7 +10,7 @@ import { proxyOf } from './proxy'
 
 describe('with ten events a second and a round trip of 2 s, the dashboard', () => {
   const EVENTS_PER_ROUND_TRIP = 20
-  /** The last events of a round trip may only be read in the next one. */
+  /** The last events of a round trip may not be read until the next one. */
   const STRAGGLERS = 5
 
   // RxJS schedules with `setInterval`. That clock runs as usual, but also jumps by 100 ms after each event.

@@ -3,7 +3,7 @@ import { afterReading } from '../../lib/support/next-turn'
 import { valueOf } from '../support/observe/values'
 import { proxyOf } from './proxy'
 
-/** A link on which the spec decides when a round trip ends. It holds back requests, and lets the agent's bytes through. */
+/** A link on which the spec decides when a round trip ends. It holds back only the requests. */
 export async function farLinkTo(agent: { host: string; port: number }) {
   const fromAgent$ = new Subject<Buffer>()
   const held: (() => void)[] = []
