@@ -1,7 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Browser, type BrowserContext, chromium, type Locator, type Page } from 'playwright-core'
+import {
+  type Browser,
+  type BrowserContext,
+  chromium,
+  type LaunchOptions,
+  type Locator,
+  type Page,
+} from 'playwright-core'
 import { chromiumPath } from '../../examples/dashboard/chromium'
 import {
   type Dashboard,
@@ -67,7 +74,7 @@ export async function connected(...args: Parameters<typeof dashboardOf>) {
 }
 
 /** Builds the page and starts a browser for the specs of a file. */
-export function withBrowser(): {
+export function withBrowser(options: LaunchOptions = {}): {
   context: () => BrowserContext
   /** The folder with the page. */
   page: () => string
@@ -87,6 +94,7 @@ export function withBrowser(): {
     browser = await chromium.launch({
       executablePath: chromiumPath(),
       args: ['--disable-background-networking'],
+      ...options,
     })
     context = await browser.newContext({ viewport: { width: 1280, height: 860 } })
   }, BUILD_SPEC_TIMEOUT)

@@ -1,0 +1,118 @@
+import type { Dialog, Page } from 'playwright-core'
+import { TestAgent } from 'serfx/testing'
+import type { Dashboard } from '../../examples/dashboard/server/dashboard'
+import { until } from '../support/time/until'
+import { API, dashboardOf, DB, member, withBrowser } from './dashboard'
+
+// These specs have their own browser, and take turns, because an open question stops all pages of its process.
+const { context, page: built, open } = withBrowser({ ignoreDefaultArgs: ['--disable-back-forward-cache'] })
+
+const STATE = '**/state?*'
+
+/** A false alarm only lasts until the next answer, so the page has to record it. */
+const RECORD = `
+  window.hasAlarmed = false
+  window.requests = 0
+  addEventListener('redraw', () => (hasAlarmed ||= document.title.includes('Dashboard lost')))
+  const { fetch } = window
+  window.fetch = (url, options) => {
+    if (String(url).includes('state?')) requests++
+    return fetch(url, options)
+  }
+  undefined`
+
+let agent: TestAgent
+let dashboard: Dashboard
+let page: Page & AsyncDisposable
+let cleanUp: AsyncDisposable[]
+beforeEach(async () => {
+  cleanUp = []
+  agent = await TestAgent.start({ name: API, members: [{ name: DB, status: 'failed' }] })
+  cleanUp.unshift(agent)
+  const started = await dashboardOf(agent, { page: built(), allow: ['force-leave'] })
+  cleanUp.unshift(started)
+  dashboard = started
+  page = await open(`${dashboard.url}?open=${DB}`)
+  cleanUp.unshift(page)
+  await member(page, DB, 'failed').waitFor()
+  await page.evaluate(RECORD)
+})
+afterEach(async () => {
+  for (const part of cleanUp) await part[Symbol.asyncDispose]()
+})
+
+/** Clicks Force leave, and lets `answer` close the question. */
+async function forceLeave(answer: (question: Dialog) => Promise<void>): Promise<void> {
+  await Promise.all([
+    page.waitForEvent('dialog').then(answer),
+    page.getByRole('button', { name: 'Force leave' }).click(),
+  ])
+}
+
+/** The server stops counting a page 5 s after its last request, and by then that request's timeout is over. */
+const untilTimeoutIsOver = () =>
+  until('the server counts no page', async () =>
+    /^serf_dashboard_pages 0$/m.test(await (await fetch(`${dashboard.url}metrics`)).text()),
+  )
+
+/** Whether the page has said "Dashboard lost" by the time it has handled two more requests. */
+async function hasAlarmed(evaluate = (code: string): Promise<unknown> => page.evaluate(code)) {
+  const requests = Number(await evaluate('requests'))
+  await until('two more requests', () => evaluate(`requests >= ${requests + 2}`), 60_000)
+  return evaluate('hasAlarmed')
+}
+
+/** Leaves the page's next requests without an answer, as a frozen server does. Resolves at the first one. */
+const freezeFor = (times: number) =>
+  new Promise<void>((resolve) => void page.route(STATE, () => resolve(), { times }))
+
+describe('the page does not call its server lost', () => {
+  it.each([
+    ['accept', 'left'],
+    ['dismiss', 'failed'],
+  ] as const)('if you take more than 5 s to %s a question', async (answer, status) => {
+    await forceLeave(async (question) => {
+      await untilTimeoutIsOver()
+      await question[answer]()
+    })
+    expect(await hasAlarmed()).toBe(false)
+    await member(page, DB, status).waitFor()
+  })
+
+  it('if you come back to it with Back', async () => {
+    // Playwright loses track of a page that Chromium restores from its cache.
+    const session = await context().newCDPSession(page)
+    const evaluate = async (expression: string): Promise<unknown> =>
+      (await session.send('Runtime.evaluate', { expression })).result.value
+    // After Back, the last answer races with its timeout. Without that answer, the timeout always wins.
+    await freezeFor(1)
+    await page.goto(`${dashboard.url}healthz`)
+    await untilTimeoutIsOver()
+    await evaluate('history.back()')
+    await until('the same page is back', () => evaluate('"hasAlarmed" in window').catch(() => false))
+    expect(await hasAlarmed(evaluate)).toBe(false)
+  })
+})
+
+describe('the page still notices', () => {
+  it('a server that has stopped during a question', async () => {
+    await forceLeave(async (question) => {
+      await dashboard.close()
+      await question.dismiss()
+    })
+    expect(await hasAlarmed()).toBe(true)
+  })
+
+  it('a server that has frozen during a question, at the second timeout', async () => {
+    await freezeFor(2)
+    await forceLeave((question) => question.dismiss())
+    expect(await hasAlarmed()).toBe(true)
+  })
+
+  it('a server that freezes after a question, at the first timeout', async () => {
+    await forceLeave((question) => question.dismiss())
+    expect(await hasAlarmed()).toBe(false)
+    await freezeFor(1)
+    expect(await hasAlarmed()).toBe(true)
+  })
+})
