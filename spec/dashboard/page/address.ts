@@ -1,0 +1,38 @@
+import { TestAgent } from 'serfx/testing'
+import { until } from '../../support/time/until'
+import { CLUSTER, dashboardOf, DB, member, names } from '../dashboard'
+import { built, open } from './browser'
+
+// WebKit 2.50 allows 100 calls in 10 s. Here, the spec ends that period, so that a slow machine reaches the limit too.
+const LIMIT_LIKE_WEBKIT = `
+  window.callsLeft = 100
+  history.replaceState = (...args) => {
+    if (callsLeft-- <= 0) throw new DOMException('more than 100 times per 10 seconds', 'SecurityError')
+    History.prototype.replaceState.apply(history, args)
+  }
+  undefined`
+
+it.concurrent(
+  "filters work beyond Safari's limit of address changes, and the address catches up",
+  async () => {
+    await using agent = await TestAgent.start(CLUSTER)
+    await using dashboard = await dashboardOf(agent, { page: built() })
+    await using page = await open(dashboard.url)
+    const filter = page.getByLabel('Filter the members')
+    const search = () => new URL(page.url()).search
+    await member(page, DB).waitFor()
+    await page.evaluate(LIMIT_LIKE_WEBKIT)
+
+    await filter.pressSequentially('x'.repeat(105))
+    await page.getByRole('button', { name: 'Clear filters' }).click()
+    expect(await filter.inputValue()).toBe('')
+    expect(await names(page)).toHaveLength(4)
+
+    await filter.fill('postgres')
+    const callsLeft = await page.evaluate<number>('callsLeft')
+    await until('a retry has failed too', () => page.evaluate(`callsLeft < ${callsLeft}`))
+    expect(search()).toBe(`?members=${'x'.repeat(100)}`)
+    await page.evaluate('callsLeft = 100')
+    await until('the address has the last filter', () => search() === '?members=postgres')
+  },
+)
