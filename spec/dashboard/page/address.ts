@@ -1,6 +1,7 @@
 import { TestAgent } from 'serfx/testing'
 import { until } from '../../support/time/until'
-import { CLUSTER, dashboardOf, DB, member, names } from '../dashboard'
+import { API, CLUSTER, dashboardOf, DB, event, filledForm, member, names } from '../dashboard'
+import { loginProxyOf } from '../login-proxy'
 import { built, open } from './browser'
 
 // WebKit 2.50 allows 100 calls in 10 s. Here, the spec ends that period, so that a slow machine reaches the limit too.
@@ -36,3 +37,23 @@ it.concurrent(
     await until('the address has the last filter', () => search() === '?members=postgres')
   },
 )
+
+it.concurrent.each(['/', '/serf/'])('the page at %s works with a login in its address', async (path) => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['event'] })
+  using proxy = await loginProxyOf(dashboard.url, path, 'wall:secret')
+  expect((await fetch(`http://${proxy.host}${path}state`)).status).toBe(401)
+
+  await using page = await open(`http://wall:secret@${proxy.host}${path}?members=api`)
+  await page.locator('[data-word=Connected]').waitFor()
+  await member(page, API).waitFor()
+  expect(await names(page)).toEqual([API])
+  await (await filledForm(page, 'Event', { Event: 'deploy' })).click()
+  await page.getByText('Sent the event deploy.').waitFor()
+  await event(page, 'deploy').waitFor()
+
+  await page.getByLabel('Filter the members').fill('postgres')
+  await page.reload()
+  await member(page, DB).waitFor()
+  expect(await names(page)).toEqual([DB])
+})
