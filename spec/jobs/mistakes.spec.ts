@@ -1,6 +1,10 @@
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { jobControl, type AsyncJob } from 'serfx/jobs'
+import { runHandler } from 'serfx/testing'
 import { JobFolder } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
+import { packedFolder } from '../support/run/packed'
 
 let folder: JobFolder
 let job: AsyncJob
@@ -38,10 +42,20 @@ it("the options warn of child_process's words for stdio, but not of a file named
   ])
 })
 
-it('the options do not warn in the script for a query, because the warning would be part of its answer', () => {
-  jest.replaceProperty(process, 'env', { ...process.env, SERF_EVENT: 'query' })
-  folder.job({ command: 'true', stdout: 'ignore' })
-  expect(warnings).toEqual([])
+// This needs a real script, because jest's own stderr may be a terminal or a file, where serfx rightly warns.
+it('the options do not warn in the script for a query, because the warning would be part of its answer', async () => {
+  const cwd = mkdtempSync(join(packedFolder(), 'script-'))
+  writeFileSync(
+    join(cwd, 'script.mjs'),
+    `import { AsyncJob } from 'serfx/jobs'
+    new AsyncJob({ command: 'true', state: 'state.json', stdout: 'ignore' })
+    console.log('ok')`,
+  )
+  const run = (type: 'query' | 'user') =>
+    runHandler('node script.mjs', { type, name: 'backup' }, { cwd, timeout: 50_000 })
+  const [query, user] = await Promise.all([run('query'), run('user')])
+  expect(query.answer?.text).toBe('ok\n')
+  expect(user.output).toContain('stdout is a path, so the job writes to a file named "ignore"')
 })
 
 it('watch refuses a callback, which it would never call', () => {
