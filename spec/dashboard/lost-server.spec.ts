@@ -21,6 +21,21 @@ const RECORD = `
   }
   undefined`
 
+/** Resolves at the next answer, but holds it back until `pagehide`. The request after it times out. */
+const ANSWER_AT_PAGEHIDE = `new Promise((resolve) => {
+  const { fetch } = window
+  window.fetch = async (...args) => {
+    const update = await (await fetch(...args)).json()
+    resolve()
+    await new Promise((resolve) => addEventListener('pagehide', resolve))
+    window.fetch = (_url, { signal }) => {
+      window.fetch = fetch
+      return new Promise((_resolve, reject) => (signal.onabort = reject))
+    }
+    return { ok: true, json: () => update }
+  }
+})`
+
 let agent: TestAgent
 let dashboard: Dashboard
 let page: Page & AsyncDisposable
@@ -79,13 +94,16 @@ describe('the page does not call its server lost', () => {
     await member(page, DB, status).waitFor()
   })
 
-  it('if you come back to it with Back', async () => {
+  // After Back, the last answer races with its timeout. Here that answer never comes, so the timeout always wins.
+  it.each([
+    ['before', () => freezeFor(1)],
+    ['just after', () => page.evaluate(ANSWER_AT_PAGEHIDE)],
+  ])('after Back, if its last request began %s you left', async (_when, prepare) => {
     // Playwright loses track of a page that Chromium restores from its cache.
     const session = await context().newCDPSession(page)
     const evaluate = async (expression: string): Promise<unknown> =>
       (await session.send('Runtime.evaluate', { expression })).result.value
-    // After Back, the last answer races with its timeout. Without that answer, the timeout always wins.
-    await freezeFor(1)
+    await prepare()
     await page.goto(`${dashboard.url}healthz`)
     await untilTimeoutIsOver()
     await evaluate('history.back()')
