@@ -39,9 +39,8 @@ const ANSWER_AT_PAGEHIDE = `new Promise((resolve) => {
 let agent: TestAgent
 let dashboard: Dashboard
 let page: Page & AsyncDisposable
-let cleanUp: AsyncDisposable[]
+const cleanUp: AsyncDisposable[] = []
 beforeEach(async () => {
-  cleanUp = []
   agent = await TestAgent.start({ name: API, members: [{ name: DB, status: 'failed' }] })
   cleanUp.unshift(agent)
   const started = await dashboardOf(agent, { page: built(), allow: ['force-leave'] })
@@ -53,7 +52,7 @@ beforeEach(async () => {
   await page.evaluate(RECORD)
 })
 afterEach(async () => {
-  for (const part of cleanUp) await part[Symbol.asyncDispose]()
+  for (const part of cleanUp.splice(0)) await part[Symbol.asyncDispose]()
 })
 
 /** Clicks Force leave, and lets `answer` close the question. */
