@@ -4,13 +4,14 @@ import type { Dashboard } from '../../examples/dashboard/server/dashboard'
 import { until } from '../support/time/until'
 import { API, dashboardOf, DB, member, withBrowser } from './dashboard'
 
-// These specs have their own browser, and take turns, because an open question stops all pages of its process.
+// These specs have their own browser, because Back needs the cache that Playwright turns off. They run one at a time,
+// because an open question halts all pages of the same process.
 const { context, page: built, open } = withBrowser({ ignoreDefaultArgs: ['--disable-back-forward-cache'] })
 
 const STATE = '**/state?*'
 
 /** A false alarm only lasts until the next answer, so the page has to record it. */
-const RECORD = `
+const RECORD_ALARMS = `
   window.hasAlarmed = false
   window.requests = 0
   addEventListener('redraw', () => (hasAlarmed ||= document.title.includes('Dashboard lost')))
@@ -49,7 +50,7 @@ beforeEach(async () => {
   page = await open(`${dashboard.url}?open=${DB}`)
   cleanUp.unshift(page)
   await member(page, DB, 'failed').waitFor()
-  await page.evaluate(RECORD)
+  await page.evaluate(RECORD_ALARMS)
 })
 afterEach(async () => {
   for (const part of cleanUp.splice(0)) await part[Symbol.asyncDispose]()
@@ -112,6 +113,13 @@ describe('the page does not call its server lost', () => {
 })
 
 describe('the page still notices', () => {
+  it('a server that is frozen when the page loads, at the first timeout', async () => {
+    await page.route('**/state?since=0&*', () => undefined, { times: 1 })
+    await page.reload()
+    await page.evaluate(RECORD_ALARMS)
+    expect(await hasAlarmed()).toBe(true)
+  })
+
   it('a server that has stopped during a question', async () => {
     await forceLeave(async (question) => {
       await dashboard.close()
