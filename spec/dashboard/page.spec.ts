@@ -2,5 +2,6 @@
 import './page/actions'
 import './page/address'
 import './page/basics'
+import './page/contrast-themes'
 import './page/fleet'
 import './page/notifications'
