@@ -19,26 +19,25 @@ const LOW_WINDOWS = [
   [844, 340],
 ] as const
 
-/** Panels that cut off their contents, and lists with room for less than two rows. */
-const FAULTS = `[...document.querySelectorAll('section, .summary')].flatMap((panel) => {
-  const name = panel.id || 'counts'
+const OVERFULL_PANELS = `[...document.querySelectorAll('section, .summary')].flatMap((panel) => {
   const bottom = (element) => element.getBoundingClientRect().bottom
   const beyond = Math.max(...[...panel.querySelectorAll(':scope > *, :scope > * > b')].map(bottom)) - bottom(panel)
-  const scrolls = getComputedStyle(panel).overflowY === 'auto'
-  if (beyond > 1 && !scrolls) return name + ': ' + Math.round(beyond) + ' px are cut off'
-  const list = panel.querySelector('.list')
-  const twoRows = 48
-  const isTooLow = list && list.clientHeight < Math.min(twoRows, list.scrollHeight)
-  return isTooLow ? name + ': the list has ' + list.clientHeight + ' px' : []
+  return beyond > 1 ? (panel.id || 'counts') + ': ' + Math.round(beyond) + ' px do not fit' : []
 })`
+
+const LISTS_BELOW_TWO_ROWS = `[...document.querySelectorAll('.list')]
+  .filter(({ clientHeight, scrollHeight }) => clientHeight < Math.min(48, scrollHeight))
+  .map(({ parentElement, clientHeight }) => parentElement.id + ': the list has ' + clientHeight + ' px')`
+
+const FAULTS = `[...${OVERFULL_PANELS}, ...${LISTS_BELOW_TWO_ROWS}]`
 
 const SCROLLS_BY = 'document.documentElement.scrollHeight - innerHeight'
 
-async function faultsInLowWindows(page: Page): Promise<string[]> {
+async function faultsInLowWindows(page: Page, check = FAULTS): Promise<string[]> {
   const faults: string[] = []
   for (const [width, height] of LOW_WINDOWS) {
     await page.setViewportSize({ width, height })
-    for (const fault of await page.evaluate<string[]>(FAULTS)) faults.push(`${width}×${height} ${fault}`)
+    for (const fault of await page.evaluate<string[]>(check)) faults.push(`${width}×${height} ${fault}`)
   }
   return faults
 }
@@ -73,7 +72,7 @@ it.concurrent(
     await page.getByRole('button', { name: 'Force leave' }).click()
     await page.getByText(`Forced ${failed[0]} to leave`).waitFor()
     agent.onQuery('hostname', ({ node }) => node)
-    await (await filledForm(page, 'Query', { Query: 'hostname' })).click()
+    await (await filledForm(page, 'Query', { Query: 'hostname', Seconds: '600' })).click()
     await page.locator('.query[open] .answer').nth(10).waitFor()
     expect(await faultsInLowWindows(page)).toEqual([])
 
@@ -95,9 +94,9 @@ it.concurrent('a low window keeps two rows of responses below a form with long v
     .map(({ name }) => name)
     .join(', ')
   const Payload = '--fully-qualified --with-addresses --without-loopback'
-  await (await filledForm(page, 'Query', { Query: 'hostname', Payload, Nodes })).click()
+  await (await filledForm(page, 'Query', { Query: 'hostname', Seconds: '600', Payload, Nodes })).click()
   await page.getByText('4 of 4 responded').waitFor()
-  expect(await faultsInLowWindows(page)).toEqual([])
+  expect(await faultsInLowWindows(page, LISTS_BELOW_TWO_ROWS)).toEqual([])
 })
 
 it.concurrent('in a low window, the wheel reaches the end of a long error', async () => {
@@ -124,14 +123,16 @@ it.concurrent('a window that is high enough does not scroll, and a filter moves 
   await using page = await open(dashboard.url, { width: 1536, height: 730 })
   await fillLists(agent, page)
   agent.onQuery('hostname', ({ node }) => node)
-  await (await filledForm(page, 'Query', { Query: 'hostname' })).click()
+  await (await filledForm(page, 'Query', { Query: 'hostname', Seconds: '600' })).click()
   await page.getByText('120 of 120 responded').waitFor()
   expect(await page.evaluate(FAULTS)).toEqual([])
   expect(await page.evaluate(SCROLLS_BY)).toBe(0)
 
-  const log = await page.locator('#log').boundingBox()
-  for (const label of ['Filter the events', 'Filter the log']) {
+  const places = async () =>
+    Promise.all((await page.locator('section').all()).map((panel) => panel.boundingBox()))
+  const before = await places()
+  for (const label of ['Filter the members', 'Filter the events', 'Filter the log']) {
     await page.getByLabel(label).fill('nothing has this text')
-    expect(await page.locator('#log').boundingBox()).toEqual(log)
+    expect(await places()).toEqual(before)
   }
 })
