@@ -53,7 +53,7 @@ it.concurrent('nothing scrolls when the focused row moves out of view', async ()
   agent.fail('web-55')
   await member(page, 'web-55', 'failed').waitFor()
   expect(await focused(page)).toBe('web-55')
-  // The browser may keep the rows above it in place instead, so its neighbour can move by a row.
+  // A neighbour may move by one row, depending on which row the browser keeps in place.
   expect(Math.abs((await place()) - before)).toBeLessThan(30)
 })
 

@@ -76,7 +76,7 @@ it.concurrent(
     await page.locator('.query[open] .answer').nth(10).waitFor()
     expect(await faultsInLowWindows(page)).toEqual([])
 
-    // Unlike Playwright's own scrolling, the wheel cannot move a panel that hides its overflow.
+    // Use the wheel, because Playwright can also scroll elements that a user cannot.
     await page.setViewportSize({ width: 960, height: 475 })
     await page.mouse.move(5, 5)
     await page.mouse.wheel(0, 2_000)
