@@ -1,15 +1,18 @@
 import type { Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
+import { fleet } from '../../../examples/dashboard/server/fleet'
 import { until } from '../../support/time/until'
 import { API, CLUSTER, dashboardOf, DB, member, WEB_1 } from '../dashboard'
 import { built, context, open } from './browser'
 
 const RECORD_NOTIFICATIONS = `
   window.notifications = []
+  window.tags = []
   window.Notification = class extends Notification {
     constructor(...args) {
       super(...args)
       notifications.push([this.title, this.body])
+      tags.push(this.tag)
     }
   }
   undefined`
@@ -89,4 +92,40 @@ it.concurrent('a notification does not call the dashboard lost once its server i
   )
   await page.unroute('**/state?*')
   expect(await next()).toEqual([`${WEB_1} failed`, `1 failed · ${API}`])
+})
+
+// A notification with the tag of an earlier one replaces it without an alert (Notifications API standard, "show steps").
+it.concurrent('a change that happens again gets a new tag, which is the same in two tabs', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using first = await open(dashboard.url)
+  await using second = await open(dashboard.url)
+  const tabs = [await allowNotifications(first), await allowNotifications(second)]
+  const changes = [
+    [() => agent.fail(WEB_1), `${WEB_1} failed`],
+    [() => agent.join({ name: WEB_1 }), `${WEB_1} alive again`],
+    [() => agent.stop(), 'Disconnected from the cluster'],
+    [() => agent.restart(), 'Connected to the cluster again'],
+  ] as const
+  for (const [change, title] of [...changes, ...changes]) {
+    await change()
+    for (const next of tabs) expect(await next()).toEqual([title, expect.any(String)])
+  }
+
+  const tags = await first.evaluate<string[]>('tags')
+  expect(new Set(tags).size).toBe(2 * changes.length)
+  expect(await second.evaluate('tags')).toEqual(tags)
+})
+
+it.concurrent('two groups of failed members get different tags, although their text is equal', async () => {
+  const members = fleet(8)
+  await using agent = await TestAgent.start({ name: 'lb-1', members: [{ name: DB }, ...members] })
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  const next = await allowNotifications(page)
+  for (const group of [members.slice(0, 4), members.slice(4)]) {
+    for (const { name } of group) agent.fail(name)
+    expect(await next()).toEqual(['4 members failed', expect.any(String)])
+  }
+  expect(new Set(await page.evaluate<string[]>('tags')).size).toBe(2)
 })
