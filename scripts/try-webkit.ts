@@ -15,7 +15,7 @@ import { until } from '../spec/support/time/until'
 
 const FEW_ROWS = 150
 const MANY_ROWS = 600
-/** How much longer a row may take in the long list than in the short one. It leaves room for a busy machine. */
+/** How many times longer a row may take in the long list than in the short one, to allow for a busy machine. */
 const TOLERANCE = 2.5
 
 const missing = ['Xvfb', 'WebKitWebDriver'].filter((program) => !which.sync(program, { nothrow: true }))
@@ -26,14 +26,19 @@ if (missing.length > 0) {
 
 const work = mkdtempSync(join(tmpdir(), 'serfx-webkit-'))
 process.on('exit', () => rmSync(work, { recursive: true, force: true, maxRetries: 10 }))
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const)
   process.on(signal, () => process.exit(128 + constants.signals[signal]))
+
+/** It is only printed after an error, because WebKit also warns in a good run. */
+let stderr = ''
 
 /** Starts a program in a process group of its own, so that its children end with this script too. */
 function start(program: string, args: string[], variables: NodeJS.ProcessEnv = {}) {
-  // Without an address, GLib may start a D-Bus daemon, which would keep running.
+  // Without `DBUS_SESSION_BUS_ADDRESS`, GLib may start a D-Bus daemon, which would keep running.
   const env = { PATH: process.env['PATH'], HOME: work, DBUS_SESSION_BUS_ADDRESS: 'disabled:', ...variables }
-  const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'ignore'] })
+  const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text))
+  child.on('exit', (status, signal) => fail(`${program} has ended with ${signal ?? `status ${status}`}`))
   process.prependListener('exit', () => {
     try {
       if (child.pid) process.kill(-child.pid)
@@ -59,6 +64,8 @@ async function startBrowser(): Promise<Browser> {
     const response = await fetch(`http://127.0.0.1:${port}/${path}`, {
       ...request,
       signal: AbortSignal.timeout(40_000),
+    }).catch((error: unknown) => {
+      throw new Error(`WebKitWebDriver has not answered ${path}: ${String(error)}`)
     })
     const { value } = (await response.json()) as { value: T }
     if (!response.ok) throw new Error(`WebKitWebDriver refused ${path}: ${JSON.stringify(value)}`)
@@ -81,6 +88,11 @@ function report(isRight: boolean, text: string): void {
   if (!isRight) process.exitCode = 1
 }
 
+function fail(error: unknown): never {
+  report(false, `${String(error)}\n${stderr}`.trim())
+  process.exit()
+}
+
 /** Reads pixels, because a list that is not painted still has the right size. */
 async function checkLists(browser: Browser, condition: string, expected: 'coloured' | 'grey'): Promise<void> {
   const word = `return document.querySelector('.connection').dataset.word`
@@ -93,7 +105,7 @@ async function checkLists(browser: Browser, condition: string, expected: 'colour
   const { data, width, channels } = decode(Buffer.from(await browser<string>('screenshot'), 'base64'))
   for (const [panel, { left, right, top, bottom }] of lists) {
     let [dark, coloured] = [0, 0]
-    // The margin leaves out the scrollbar.
+    // The scrollbar is in the last 20 px.
     for (let x = Math.ceil(left); x < right - 20; x++) {
       for (let y = Math.ceil(top); y < bottom; y++) {
         const rgb = data.subarray((y * width + x) * channels).subarray(0, 3)
@@ -158,6 +170,4 @@ async function main(): Promise<void> {
   await checkLists(browser, 'Dashboard lost', 'grey')
 }
 
-main()
-  .catch((error: unknown) => report(false, String(error)))
-  .finally(() => process.exit())
+main().then(() => process.exit(), fail)
