@@ -97,6 +97,11 @@ it.concurrent('a low window keeps two rows of responses below a form with long v
   await (await filledForm(page, 'Query', { Query: 'hostname', Seconds: '600', Payload, Nodes })).click()
   await page.getByText('4 of 4 responded').waitFor()
   expect(await faultsInLowWindows(page, LISTS_BELOW_TWO_ROWS)).toEqual([])
+
+  await page.getByRole('form').getByRole('button').click()
+  await page.locator('.query:first-of-type:not(:only-of-type)[open] > summary').click()
+  await until('both queries are closed', async () => (await page.locator('.query[open]').count()) === 0)
+  expect(await faultsInLowWindows(page, LISTS_BELOW_TWO_ROWS)).toEqual([])
 })
 
 it.concurrent('in a low window, the wheel reaches the end of a long error', async () => {
