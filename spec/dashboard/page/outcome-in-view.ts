@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
 import { fleet } from '../../../examples/dashboard/server/fleet'
-import { API, dashboardOf, filledForm } from '../dashboard'
+import { API, dashboardOf, filledForm, member } from '../dashboard'
 import { built, open } from './browser'
 
 const CLUSTER = { name: API, members: fleet(120) }
@@ -35,14 +35,20 @@ it.concurrent.each([
   expect(await scrollY(page)).toBeGreaterThan(before)
 })
 
-it.concurrent('a submit does not scroll a high window', async () => {
+it.concurrent.each([
+  [1440, 790],
+  [390, 664],
+])('at %i×%i, a submit does not scroll if its outcome is already in view', async (width, height) => {
   await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ['query', 'event'] })
-  await using page = await open(`${dashboard.url}?status=alive`, { width: 1440, height: 790 })
-  await (await filledForm(page, 'Event', TOO_LARGE)).click()
+  await using page = await open(`${dashboard.url}?status=alive`, { width, height })
+  await reach(page, await filledForm(page, 'Event', TOO_LARGE))
+  await page.evaluate('scrollBy(0, 200)')
+  const before = await scrollY(page)
+  await page.keyboard.press('Enter')
   await page.locator('#actions .outcome', { hasText: 'too large' }).waitFor()
   expect(await page.evaluate(hiddenPixels('#actions .outcome'))).toBeLessThanOrEqual(0)
-  expect(await scrollY(page)).toBe(0)
+  expect(await scrollY(page)).toBe(before)
 })
 
 it.concurrent('neither a cancelled question nor a late outcome scrolls a low window', async () => {
@@ -70,4 +76,15 @@ it.concurrent('neither a cancelled question nor a late outcome scrolls a low win
   await page.keyboard.press('Enter')
   await cancelled
   expect(await scrollY(page)).toBe(before)
+})
+
+it.concurrent('the Tab key moves through the bar of a narrow window without scrolling', async () => {
+  await using agent = await TestAgent.start(CLUSTER)
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url, { width: 390, height: 664 })
+  await member(page, API).waitFor()
+  await page.getByRole('link', { name: 'Members' }).focus()
+  await page.keyboard.press('Tab')
+  expect(await page.locator('nav :focus').innerText()).toBe('Events')
+  expect(await scrollY(page)).toBe(0)
 })
