@@ -94,7 +94,7 @@ it.concurrent('a notification does not call the dashboard lost once its server i
   expect(await next()).toEqual([`${WEB_1} failed`, `1 failed · ${API}`])
 })
 
-// A notification with the tag of an earlier one replaces it without an alert (Notifications API standard, "show steps").
+// By the Notifications standard, a notification with the tag of an earlier one replaces it without an alert.
 it.concurrent('a change that happens again gets a new tag, which is the same in two tabs', async () => {
   await using agent = await TestAgent.start(CLUSTER)
   await using dashboard = await dashboardOf(agent, { page: built() })

@@ -13,7 +13,7 @@ const hiddenPixels = (selector: string) =>
 
 const scrollY = (page: Page) => page.evaluate<number>('scrollY')
 
-/** Scrolls only until the button is in view, so that the outcome's place is not. A click by Playwright may scroll more. */
+/** Focuses the button, and scrolls it to the lower edge. Playwright's `click` might also reveal the outcome. */
 async function reach(page: Page, button: Locator): Promise<void> {
   await button.focus()
   await page.evaluate(`scrollBy(0, Math.ceil(${hiddenPixels('#actions form button')}))`)
