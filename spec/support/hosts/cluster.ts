@@ -49,6 +49,13 @@ export async function startCluster(size: number, options: ClusterOptions = {}): 
  * of the host get its RPC auth key.
  */
 export async function startAgent(network: Network, host: Host, config: Config = {}): Promise<Child> {
+  const agent = spawnAgent(network, host, config)
+  await agent.printed('Serf agent running')
+  return agent
+}
+
+/** Like `startAgent`, but does not wait until the agent runs. */
+export function spawnAgent(network: Network, host: Host, config: Config = {}): Child {
   const recommended = JSON.parse(withPathsOf(host, fromManual('serf.json'))) as { rpc_auth: string }
   const seeds = network.hosts.slice(0, 2).filter((seed) => seed !== host)
   const own = { node_name: host.name, retry_join: seeds.map(({ address }) => address) }
@@ -57,7 +64,6 @@ export async function startAgent(network: Network, host: Host, config: Config = 
   host.env['SERF_RPC_AUTH'] = recommended.rpc_auth
   const agent = host.serf('agent', `-config-file=${file}`)
   agents.set(host, agent)
-  await agent.printed('Serf agent running')
   return agent
 }
 

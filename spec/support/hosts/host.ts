@@ -5,27 +5,35 @@ import type { Namespaces } from './namespaces'
 
 export type Family = 4 | 6
 
+/** The addresses of a network: private ones of a family, or IPv4 addresses like those of rented servers. */
+export type Subnet = Family | 'public'
+
+// 203.0.113.0/24 is reserved for examples, and Serf does not count it as private (go-sockaddr, `GetPrivateIP`).
+const PREFIXES: Record<Subnet, string> = { 4: '10.0.0.', 6: 'fd00::', public: '203.0.113.' }
+
 /** A machine with one network interface. Get it from `Network`. */
 export class Host {
   /** As long as the names that EC2 gives. */
   readonly name: string
-  /** `10.0.0.1` or `fd00::1` for the first host. */
+  /** `10.0.0.1`, `fd00::1` or `203.0.113.1` for the first host. */
   readonly address: string
   /** The variables of every program that starts here from now on. */
   readonly env: Environment
   /** The name of this host's port at the bridge. */
   readonly link: string
+  private readonly family: Family
   #namespaces: Namespaces | undefined
 
   constructor(
     readonly number: number,
-    private readonly family: Family,
+    subnet: Subnet,
     /** The host's disk, and the working directory of its programs. It survives a power failure. */
     readonly folder: string,
     private readonly network: Namespaces,
   ) {
     this.name = `i-0a1b2c3d4e5f6${String(number).padStart(4, '0')}.eu-central-1.compute.internal`
-    this.address = family === 4 ? `10.0.0.${number}` : `fd00::${number}`
+    this.address = `${PREFIXES[subnet]}${number}`
+    this.family = subnet === 6 ? 6 : 4
     this.env = { HOME: folder }
     this.link = `host${number}`
     this.write('/etc/hosts', '127.0.0.1 localhost\n::1 localhost\n')

@@ -2,7 +2,7 @@ import '../run/built'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Family, Host } from './host'
+import { Host, type Subnet } from './host'
 import { Namespaces } from './namespaces'
 
 const root = join(__dirname, '../../..')
@@ -17,17 +17,17 @@ export class Network {
   readonly hosts: Host[] = []
 
   private constructor(
-    private readonly family: Family,
+    private readonly subnet: Subnet,
     private readonly folder: string,
     private readonly namespaces: Namespaces,
   ) {}
 
   /** Starts `size` hosts that run nothing. `startCluster` also starts their agents. */
-  static async start(size: number, family: Family = 4): Promise<Network> {
+  static async start(size: number, subnet: Subnet = 4): Promise<Network> {
     const folder = mkdtempSync(join(tmpdir(), 'serfx-hosts-'))
     let network: Network | undefined
     try {
-      network = new Network(family, folder, await Namespaces.forNetwork(folder))
+      network = new Network(subnet, folder, await Namespaces.forNetwork(folder))
       await network.#build(size)
       return network
     } catch (error) {
@@ -54,7 +54,7 @@ export class Network {
 
   async addHost(): Promise<Host> {
     const number = this.hosts.length + 1
-    const host = new Host(number, this.family, join(this.folder, String(number)), this.namespaces)
+    const host = new Host(number, this.subnet, join(this.folder, String(number)), this.namespaces)
     this.hosts.push(host)
     await host.powerOn()
     return host
