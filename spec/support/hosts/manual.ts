@@ -36,6 +36,7 @@ const MARKS = {
   'worker.mjs': '// worker.mjs',
   'wait-for-members.mjs': '// wait-for-members.mjs',
   'retry-join.mjs': '// retry-join.mjs',
+  'retry-if-not-sent.mjs': 'const ifNotSent =',
   'prometheus-targets.mjs': '// prometheus-targets.mjs',
   'failed.mjs': '// failed.mjs',
   'alert.mjs': 'has been down for a minute',
