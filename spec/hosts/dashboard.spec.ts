@@ -5,6 +5,7 @@ import { startAgent } from '../support/hosts/cluster'
 import { DEADLINE, eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import { runExample } from '../support/hosts/example'
 import type { Host } from '../support/hosts/host'
+import { fromPage } from '../support/hosts/manual'
 import { Network } from '../support/hosts/network'
 import { until } from '../support/time/until'
 import { needs } from '../support/run/needs'
@@ -32,8 +33,9 @@ async function serverAndLaptop(network: Network, filter?: string) {
   return { server, laptop, agent }
 }
 
-async function startDashboard(laptop: Host, server: Host): Promise<Child> {
-  const dashboard = runExample(laptop, 'dashboard/server/main.ts', '--agent', `${server.address}:7373`)
+async function startDashboard(laptop: Host, server: Host, ...options: string[]): Promise<Child> {
+  const agent = `${server.address}:7373`
+  const dashboard = runExample(laptop, 'dashboard/server/main.ts', '--agent', agent, ...options)
   await until('the dashboard is connected', () => dashboard.stderr.includes('Connected to'), DEADLINE)
   return dashboard
 }
@@ -116,3 +118,29 @@ it.concurrent("an agent does not loop after the dashboard's machine has lost its
   await until('all events are sent', () => sender.status !== undefined || loops(), DEADLINE)
   expect([loops(), sender.status]).toEqual([false, 0])
 })
+
+it.concurrent(
+  "a scrape by host name gets the README's status, until it has the README's option",
+  async () => {
+    const fromReadme = (pattern: RegExp) => fromPage('../examples/dashboard/README.md', pattern)
+    const refused = fromReadme(/another program gets the status (\d+)/)
+    const option = fromReadme(/another program gets the status [^.`]+`([\w-]+)`/)
+    await using network = await Network.start(2)
+    const { server, laptop } = await serverAndLaptop(network)
+    server.write('/etc/hosts', `${laptop.address} ops-1 other-name\n`)
+    const statusFor = async (name: string) => {
+      const curl = server.run(['curl', '-so/dev/null', '-w%{http_code}\n', `http://${name}:7380/metrics`])
+      return (await curl.succeeded()).join()
+    }
+    const statuses = async (...options: string[]) => {
+      const dashboard = await startDashboard(laptop, server, '--listen', '0.0.0.0:7380', ...options)
+      await eventually(async () => expect(await statusFor(laptop.address)).toBe('200'))
+      const found = [await statusFor('ops-1'), await statusFor('other-name')]
+      dashboard.signal('SIGTERM')
+      await dashboard.ended()
+      return found
+    }
+    expect(await statuses()).toEqual([refused, refused])
+    expect(await statuses(option, 'ops-1')).toEqual(['200', refused])
+  },
+)
