@@ -21,7 +21,7 @@ const addedAndRemoved = ({ lines }: Child): string[] =>
 
 it('a restarted agent repeats member-join for the other members, and memberChanges adds nobody', async () => {
   const event = fromPage('events.md', /When your agent restarts, it repeats `([\w-]+)`/)
-  const operator = fromPage('events.md', /use `(\w+)\(\)` instead of the event/)
+  const operator = fromPage('events.md', /`(\w+)\(\)` adds nobody/)
   await using network = await startCluster(3)
   const [first, second, own] = [network.host(1), network.host(2), network.host(3)]
   const program = own.node(service(event, operator))
@@ -32,6 +32,7 @@ it('a restarted agent repeats member-join for the other members, and memberChang
   await agentOf(own).ended()
   // Otherwise the agent could join and send the events before the client has reconnected.
   await network.cutOff(own)
+  // Its first join may fail now, and Serf's default of 30 s for the next one is longer than `rejoinGrace`.
   await startAgent(network, own, { retry_interval: '1s' })
   await program.printed('reconnected')
   const before = program.lines.length
