@@ -119,28 +119,25 @@ it.concurrent("an agent does not loop after the dashboard's machine has lost its
   expect([loops(), sender.status]).toEqual([false, 0])
 })
 
-it.concurrent(
-  "a scrape by host name gets the README's status, until it has the README's option",
-  async () => {
-    const fromReadme = (pattern: RegExp) => fromPage('../examples/dashboard/README.md', pattern)
-    const refused = fromReadme(/another program gets the status (\d+)/)
-    const option = fromReadme(/another program gets the status [^.`]+`([\w-]+)`/)
-    await using network = await Network.start(2)
-    const { server, laptop } = await serverAndLaptop(network)
-    server.write('/etc/hosts', `${laptop.address} ops-1 other-name\n`)
-    const statusFor = async (name: string) => {
-      const curl = server.run(['curl', '-so/dev/null', '-w%{http_code}\n', `http://${name}:7380/metrics`])
-      return (await curl.succeeded()).join()
-    }
-    const statuses = async (...options: string[]) => {
-      const dashboard = await startDashboard(laptop, server, '--listen', '0.0.0.0:7380', ...options)
-      await eventually(async () => expect(await statusFor(laptop.address)).toBe('200'))
-      const found = [await statusFor('ops-1'), await statusFor('other-name')]
-      dashboard.signal('SIGTERM')
-      await dashboard.ended()
-      return found
-    }
-    expect(await statuses()).toEqual([refused, refused])
-    expect(await statuses(option, 'ops-1')).toEqual(['200', refused])
-  },
-)
+it.concurrent('a scrape by host name gets 421, unless the dashboard has that name in --host', async () => {
+  const fromReadme = (pattern: RegExp) => fromPage('../examples/dashboard/README.md', pattern)
+  const refused = fromReadme(/another program gets the status (\d+)/)
+  const option = fromReadme(/another program gets the status [^.`]+`([\w-]+)`/)
+  await using network = await Network.start(2)
+  const { server, laptop } = await serverAndLaptop(network)
+  server.write('/etc/hosts', `${laptop.address} ops-1 other-name\n`)
+  const statusFor = async (name: string) => {
+    const curl = server.run(['curl', '-so/dev/null', '-w%{http_code}\n', `http://${name}:7380/metrics`])
+    return (await curl.succeeded()).join()
+  }
+  const statuses = async (...options: string[]) => {
+    const dashboard = await startDashboard(laptop, server, '--listen', '0.0.0.0:7380', ...options)
+    await eventually(async () => expect(await statusFor(laptop.address)).toBe('200'))
+    const found = [await statusFor('ops-1'), await statusFor('other-name')]
+    dashboard.signal('SIGTERM')
+    await dashboard.ended()
+    return found
+  }
+  expect(await statuses()).toEqual([refused, refused])
+  expect(await statuses(option, 'ops-1')).toEqual(['200', refused])
+})

@@ -8,7 +8,7 @@ const { it } = needs('linux')
 
 jest.setTimeout(SPEC_TIMEOUT)
 
-/** The agent replies to `stats` only after it has read the request for the stream. */
+/** Prints `reconnected` once its stream has resumed, because the agent replies to `stats` after that request. */
 const service = (event: string, operator: string): string => `
   import { createClient, ${operator} } from 'serfx'
   const client = createClient()

@@ -24,7 +24,7 @@ async function joinsAfter(restart: (agent: TestAgent) => Promise<void>): Promise
   )
   const rounds: string[][] = []
   await agent.streaming('member-join')
-  // A client that reconnects quickly would get the events even if the advice did not wait for it.
+  // One round could pass by luck: a client that reconnects quickly gets the events even without `streaming`.
   for (let round = 1; round <= 5; round++) {
     await restart(agent)
     await agent.streaming('member-join')
