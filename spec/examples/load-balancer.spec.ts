@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import {
   chmodSync,
   chownSync,
@@ -98,13 +99,31 @@ describe('load-balancer.ts', () => {
     expect(readFileSync(env.RELOADS, 'utf8')).toBe('reload;')
   })
 
-  it('keeps the old file when HAProxy does not accept the new one', async () => {
+  it('writes a file that causes no warning of HAProxy', async () => {
+    const config = join(folder, 'haproxy.cfg')
+    await using agent = await web('web-1', 8001)
+    await using program = Program.example('load-balancer.ts', ['--config', config], { agent })
+    await program.printed('\n')
+    expect(program.stdout).toContain('1 web servers')
+    const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin` }
+    // With -dW, a warning is an error.
+    expect(() => execFileSync('haproxy', ['-c', '-dW', '-f', config], { env, stdio: 'pipe' })).not.toThrow()
+  })
+
+  // HAProxy 3.3 refuses two sections of one name, but Debian 12's does not even warn.
+  it('calls the backend web, and gives the frontend another name', () => {
+    const text = haproxyConfig('127.0.0.1:1', [])
+    expect(text.match(/^\w+ web$/gm)).toEqual(['backend web'])
+  })
+
+  it("keeps the old file when HAProxy does not accept the new one, and prints HAProxy's reason", async () => {
     const config = join(folder, 'haproxy.cfg')
     writeFileSync(config, 'old')
     await using balancer = await SerfAgent.start({ name: 'balancer', tags: { role: 'web' } })
     const args = ['--config', config, '--listen', 'nonsense', '--debounce', '50']
     await using program = Program.example('load-balancer.ts', args, { agent: balancer })
     await program.printed('not applied, next attempt within a minute: ')
+    expect(program.stdout).toMatch(/ALERT.*'bind'.*'nonsense'/)
     expect(readFileSync(config, 'utf8')).toBe('old')
     expect(readdirSync(folder)).toEqual(['haproxy.cfg'])
   })
