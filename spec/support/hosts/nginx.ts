@@ -3,15 +3,24 @@ import { quote } from '../run/quote'
 import { PATH } from './child'
 import { eventually } from './eventually'
 import type { Host } from './host'
-import { fromManual, replaced, withPathsOf } from './manual'
+import { fromManual, fromPage, replaced, withPathsOf } from './manual'
 
 export interface NginxSettings {
   /** Directives for the `location`, besides those of the manual. */
   location?: string
+  /** Directives for the `server` block, which those of the `location` override. */
+  server?: string
   /** Directives for the `upstream` block that the program writes. */
   upstream?: string
   /** The port of the servers. Default: 8080. */
   serverPort?: string
+}
+
+/** The directives that the manual names: the first for the `http` block, and the others for the `location`. */
+function advisedDirectives(): { http: string; location: string } {
+  const advice = fromPage('recipes-services.md', /In `nginx.conf`, (.+?) nginx does not start without/)
+  const [http = '', ...location] = advice.match(/(?<=`)\w[^`]*;(?=`)/g) ?? []
+  return { http, location: location.join(' ') }
 }
 
 /**
@@ -21,13 +30,14 @@ export interface NginxSettings {
 export async function startNginx(
   host: Host,
   servers: readonly Host[],
-  { location = '', upstream = '', serverPort = '8080' }: NginxSettings = {},
+  { location = '', server = '', upstream = '', serverPort = '8080' }: NginxSettings = {},
 ): Promise<void> {
   const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((use) => `${use}_temp_path tmp;`)
-  const server = `server { listen 8080; location / { proxy_pass http://web; proxy_connect_timeout 1s; ${location} } }`
+  const advised = advisedDirectives()
+  const site = `server { listen 8080; ${server} location / { ${advised.location} ${location} } }`
   const config = host.write(
     '/etc/nginx/nginx.conf',
-    `user root; pid nginx.pid; events {} http { access_log off; ${folders.join(' ')} include web.conf; ${server} }`,
+    `user root; pid nginx.pid; events {} http { access_log off; ${folders.join(' ')} ${advised.http} ${site} }`,
   )
   const nginx = host.write(
     'bin/nginx',
