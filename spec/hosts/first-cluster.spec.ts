@@ -1,4 +1,12 @@
-import { spawnAgent, startAgent, startAgentAlone } from '../support/hosts/cluster'
+import {
+  agentOf,
+  type Config,
+  serfMembers,
+  spawnAgent,
+  startAgent,
+  startAgentAlone,
+  startCluster,
+} from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { fromPage } from '../support/hosts/manual'
@@ -44,14 +52,22 @@ async function untilCheckPasses(network: Network): Promise<void> {
     await eventually(async () => expect(await check(network, host)).toEqual({ notAlive: [], missed: [] }))
 }
 
-async function blockUdp(host: Host): Promise<void> {
+async function block(host: Host, protocol: 'tcp' | 'udp'): Promise<void> {
   const port = fromPage('production.md', /Open port (\d+)/)
   const commands = [
     'add table inet firewall',
     'add chain inet firewall input { type filter hook input priority 0; }',
-    `add rule inet firewall input iifname eth0 udp dport ${port} drop`,
+    `add rule inet firewall input iifname eth0 ${protocol} dport ${port} drop`,
   ]
   await host.run(['nft', commands.join('; ')]).succeeded()
+}
+
+/** Restarts this host's agent. It throws unless step 5 asks for that, and for a check on the same host. */
+async function restart(network: Network, host: Host, config?: Config): Promise<void> {
+  fromPage('production.md', /(restart the agents) one by one, and repeat the check on each restarted machine/)
+  agentOf(host).signal('SIGTERM')
+  await agentOf(host).ended()
+  await startAgent(network, host, config)
 }
 
 it.concurrent('with only a public address, an agent exits unless it has bind', async () => {
@@ -78,7 +94,7 @@ it.concurrent('with an IPv6 address in bind, an agent exits unless it is in brac
 it.concurrent('with UDP blocked, all members are alive, but the check misses one on both sides', async () => {
   await using network = await Network.start(2, 'public')
   const [open, blocked] = [network.host(1), network.host(2)]
-  await blockUdp(blocked)
+  await block(blocked, 'udp')
   await startAgent(network, open, withAddress(open.address))
   const agent = await startAgent(network, blocked, withAddress(blocked.address))
 
@@ -99,3 +115,36 @@ it.concurrent(
     await eventually(async () => expect(await check(network, alone)).toEqual({ notAlive: [1], missed: [] }))
   },
 )
+
+it.concurrent('with an empty retry_join, the check only fails once that agent has restarted', async () => {
+  await using network = await Network.start(2)
+  const [first, second] = [network.host(1), network.host(2)]
+  await startAgent(network, first, { retry_join: [] })
+  await startAgent(network, second)
+  await untilCheckPasses(network)
+
+  await restart(network, first, { retry_join: [] })
+  expect(await check(network, first)).toEqual({ notAlive: [2], missed: [] })
+  // An agent keeps trying to reach failed members, but not those that have left (serf/serf.go, `reconnect`).
+  expect(await serfMembers(second)).toMatchObject([{ status: 'left' }, { status: 'alive' }])
+})
+
+it.concurrent('with TCP blocked on one host, the check only fails once the other has restarted', async () => {
+  await using network = await Network.start(2)
+  const [open, blocked] = [network.host(1), network.host(2)]
+  await block(blocked, 'tcp')
+  for (const host of network.hosts) await startAgent(network, host)
+  await untilCheckPasses(network)
+
+  await restart(network, open)
+  await agentOf(open).printed('Join failed')
+  expect(await check(network, open)).toEqual({ notAlive: [2], missed: [] })
+})
+
+it.concurrent('in a right cluster, the check passes again after each restart', async () => {
+  await using network = await startCluster(2)
+  for (const host of network.hosts) {
+    await restart(network, host)
+    await untilCheckPasses(network)
+  }
+})
