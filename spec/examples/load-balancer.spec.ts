@@ -99,7 +99,7 @@ describe('load-balancer.ts', () => {
     expect(readFileSync(env.RELOADS, 'utf8')).toBe('reload;')
   })
 
-  it('writes a file that causes no warning of HAProxy', async () => {
+  it('writes a file that causes no warning from HAProxy', async () => {
     const config = join(folder, 'haproxy.cfg')
     await using agent = await web('web-1', 8001)
     await using program = Program.example('load-balancer.ts', ['--config', config], { agent })

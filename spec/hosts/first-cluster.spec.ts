@@ -141,7 +141,7 @@ it.concurrent('with TCP blocked on one host, the check only fails once the other
   expect(await check(network, open)).toEqual({ notAlive: [2], missed: [] })
 })
 
-it.concurrent('in a right cluster, the check passes again after each restart', async () => {
+it.concurrent('in a correctly configured cluster, the check passes again after each restart', async () => {
   await using network = await startCluster(2)
   for (const host of network.hosts) {
     await restart(network, host)
