@@ -21,13 +21,13 @@ const SERVICE = `
   }).listen(8080, () => console.log('listening'))`
 
 /** Two web hosts behind nginx on a third host. */
-async function startHosts(settings: NginxSettings) {
+async function startHosts(settings: NginxSettings, service = SERVICE) {
   const network = await startCluster(3, {
     config: ({ number }) => ({ tags: number === 3 ? {} : { role: 'web', port: '8080' } }),
   })
   const [web, proxy] = [network.hosts.slice(0, 2), network.host(3)]
   try {
-    for (const host of web) await host.node(SERVICE).printed('listening')
+    for (const host of web) await host.node(service).printed('listening')
     await startNginx(proxy, web, settings)
   } catch (error) {
     await network[Symbol.asyncDispose]()
@@ -68,6 +68,40 @@ it.concurrent('nginx avoids a service that hangs, although its agent is alive', 
   const failures = (await send(hosts.proxy, 'POST', 20)).filter((answer) => answer !== healthy.name)
   // It tries the server again after 10 s, which can pass on a busy machine.
   expect([['504'], ['504', '504']]).toContainEqual(failures)
+})
+
+// Linux repeats a lost SYN after 1 s, and again after 2 or 3 s (tcp_syn_linear_timeouts in ip-sysctl.rst).
+it.concurrent.each([1, 2])('nginx fails no request if SYNs get lost: %i for each server', async (count) => {
+  await using hosts = await startHosts({})
+  const rules = [
+    'add table inet loss',
+    'add chain inet loss input { type filter hook input priority 0; }',
+    `add rule inet loss input tcp dport 8080 tcp flags syn numgen inc mod 1000 < ${count} counter drop`,
+  ]
+  for (const host of hosts.web) await host.run(['nft', rules.join('; ')]).succeeded()
+  const answers = await send(hosts.proxy, 'GET', 10)
+  expect(new Set(answers)).toEqual(new Set(hosts.web.map(({ name }) => name)))
+  for (const host of hosts.web)
+    expect((await host.run(['nft', 'list ruleset']).succeeded()).join()).toContain(`packets ${count} `)
+})
+
+/** The defaults of nginx from 1.29.7. The manual's directives override those of the `server` block. */
+const NEW_DEFAULTS = {
+  upstream: 'keepalive 32;',
+  server: 'proxy_http_version 1.1; proxy_set_header Connection "";',
+}
+
+it.concurrent('nginx with the defaults of 1.29.7 shows a cut answer as an error', async () => {
+  const service = `
+    import { createServer } from 'node:http'
+    createServer(({ url }, response) => {
+      response.write('row', () => (url === '/cut' ? response.destroy() : response.end()))
+    }).listen(8080, () => console.log('listening'))`
+  await using hosts = await startHosts(NEW_DEFAULTS, service)
+  const caller = hosts.proxy.node(`
+    const read = (path) => fetch('http://127.0.0.1:8080' + path).then((response) => response.text())
+    for (const path of ['/cut', '/whole']) console.log(await read(path).catch(() => 'error'))`)
+  expect(await caller.succeeded()).toEqual(['error', 'row'])
 })
 
 /** The servers in the file that the program writes. */
