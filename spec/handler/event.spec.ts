@@ -51,7 +51,7 @@ describe('the event of a script', () => {
 
   it.each([
     [undefined, 'NO_EVENT', "serf agent -event-handler 'query:NAME=/path/to/script'"],
-    ['', 'NO_EVENT', 'env_keep'],
+    ['', 'NO_EVENT', '`Defaults:USER env_keep += "SERF_*"`'],
     ['member-gone', 'UNKNOWN_EVENT', 'SERF_EVENT is "member-gone", which is not an event of Serf'],
     ['toString', 'UNKNOWN_EVENT', 'toString'],
   ])('is an error if SERF_EVENT is %j', async (SERF_EVENT, code, words) => {
