@@ -73,7 +73,18 @@ it('tail has the reason that a Node job prints to stdout, beside a warning on st
 it('tail says that the heap of a Node job is full', async () => {
   const code = 'for (const rows = []; ; ) rows.push(new Array(1000).fill(rows.length))'
   const node = `${quote(process.execPath)} --max-old-space-size=32 --eval ${quote(code)}`
-  expect(await tailAfter({ command: `ulimit -c 0; seq 1000; exec ${node}` })).toContain('out of memory')
+  const answer = await tailAfter({ command: `ulimit -c 0; seq 1000; exec ${node}` })
+  expect(answer).toContain('out of memory')
+  expect(answer).not.toMatch(/^ *\d+: 0x/m)
+})
+
+it('tail has the reason and the place in a stack trace as Java prints it', async () => {
+  const reason = 'Exception in thread "main" java.lang.NumberFormatException: For input string: "n/a"'
+  const place = '\tat Export.price(Export.java:9)'
+  const inJava = '\tat java.base/java.lang.Integer.parseInt(Integer.java:668)'
+  const callers = Array<string>(40).fill('\tat Export.walk(Export.java:5)')
+  writeFileSync(folder.at('trace'), [reason, inJava, place, ...callers, ''].join('\n'))
+  expect(await tailAfter({ command: 'cat trace >&2; exit 1' })).toBe(`(stderr)\n${reason}\n${place}`)
 })
 
 describe('lines that look like a stack trace', () => {
