@@ -26,6 +26,11 @@ async function tailAfter(options: Parameters<typeof start>[0]): Promise<string> 
 
 const framesOf = (answer: string): string[] => answer.split('\n').filter((line) => /^\s+at /.test(line))
 
+/** Code that defines `step0` to `step30`, each of which calls the next. Node 24 would shorten a recursion by itself. */
+const stepsTo = (last: string): string =>
+  Array.from({ length: 30 }, (_, step) => `const step${step} = () => step${step + 1}(); `).join('') +
+  `const step30 = () => ${last}`
+
 describe.each<[string, (command: string) => Parameters<typeof start>[0]]>([
   ['two logs', (command) => ({ command })],
   ['one log', (command) => ({ command, stderr: folder.at('out') })],
@@ -35,9 +40,9 @@ describe.each<[string, (command: string) => Parameters<typeof start>[0]]>([
   function tailOfProgram(failure: string): Promise<string> {
     const lines = [
       "for (let table = 1; table <= 100; table++) console.log('exported table', table)",
-      'const walk = (depth) => (depth > 0 ? walk(depth - 1) : upload())',
+      stepsTo('upload()'),
       `function upload() { ${failure} }`,
-      'walk(30)',
+      'step0()',
     ]
     writeFileSync(folder.at('export.cjs'), lines.join('\n'))
     return tailAfter(optionsOf(`${quote(process.execPath)} --stack-trace-limit=30 export.cjs`))
@@ -63,11 +68,11 @@ describe.each<[string, (command: string) => Parameters<typeof start>[0]]>([
 
 it('tail has the reason that a Node job prints to stdout, beside a warning on stderr', async () => {
   const code = `console.error('a warning')
-    const walk = (depth) => (depth > 0 ? walk(depth - 1) : Error('the bucket is full'))
-    console.log(walk(50))
+    ${stepsTo("Error('the bucket is full')")}
+    console.log(step0())
     process.exitCode = 1`
   const answer = await tailAfter({ command: [process.execPath, '--stack-trace-limit=50', '--eval', code] })
-  expect(answer).toMatch(/^Error: the bucket is full\n +at walk .*\n\(stderr\)\na warning$/)
+  expect(answer).toMatch(/^Error: the bucket is full\n +at step30 .*\n\(stderr\)\na warning$/)
 })
 
 it('tail says that the heap of a Node job is full', async () => {

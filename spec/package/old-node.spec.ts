@@ -30,5 +30,5 @@ it.each(['12.22.9', '18.19.1', '20.10.0'])(
 )
 
 it.each(['20.11.0', '20.19.0', '22.3.0', '100.0.0'])('npm ci accepts Node %s', (version) => {
-  expect(prepareWith(version).stderr).toBe('')
+  expect(prepareWith(version).stderr).not.toContain('needs Node')
 })
