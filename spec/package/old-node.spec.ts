@@ -16,7 +16,8 @@ function prepareWith(version: string) {
       Object.defineProperty(process.versions, 'node', { value: '${version}' })
     }`,
   )
-  const variables = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` }
+  // Debian sid's npm prints a deprecation warning of its own.
+  const variables = { NODE_OPTIONS: `--no-deprecation --require ${JSON.stringify(preload)}` }
   return npm(['run', '--silent', 'preprepare'], join(__dirname, '../..'), variables)
 }
 
@@ -30,5 +31,5 @@ it.each(['12.22.9', '18.19.1', '20.10.0'])(
 )
 
 it.each(['20.11.0', '20.19.0', '22.3.0', '100.0.0'])('npm ci accepts Node %s', (version) => {
-  expect(prepareWith(version).stderr).not.toContain('needs Node')
+  expect(prepareWith(version).stderr).toBe('')
 })
