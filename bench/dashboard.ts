@@ -25,9 +25,7 @@ async function main(): Promise<void> {
   await using agent = await SerfAgent.start({ profile: 'lan', config: { event_handlers: ['true'] } })
   const host = `${agent.host}:${agent.port}`
   await lastValueFrom(
-    connect({ host, authKey: '' }, ({ event }) =>
-      range(200).pipe(concatMap(() => event('deploy', 'v1', { coalesce: false }))),
-    ),
+    connect({ host, authKey: '' }, ({ event }) => range(200).pipe(concatMap(() => event('deploy', 'v1')))),
   )
   await sleep(3_000)
   console.log(`the agent alone:    ${await percentOfCore(agent.pid)} % of a core`)

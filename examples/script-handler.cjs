@@ -3,7 +3,7 @@
 //
 //   serf agent -event-handler "query:upcase,user:deploy,member-failed=$PWD/examples/script-handler.cjs"
 //   serf query -no-ack upcase foo
-//   serf event -coalesce=false deploy v1.2.3
+//   serf event deploy v1.2.3
 const { appendFileSync } = require('node:fs')
 const { tmpdir } = require('node:os')
 const { join } = require('node:path')

@@ -1,6 +1,6 @@
 // Sends a user event to every member.
 //
-//   npx tsx examples/user-event.ts deploy v1.2.3
+//   npx tsx examples/user-event.ts page-changed /cart
 //
 // `sent` only means that the agent has accepted the event. It does so even if it is alone or cut off.
 import { connect } from 'serfx'
@@ -8,8 +8,8 @@ import { printError } from './terminal/print-error'
 
 const [name = 'hello', payload = ''] = process.argv.slice(2)
 
-// Without `coalesce: false`, agents may wait for 3 s, and deliver only the last event of each name.
-connect(({ event }) => event(name, payload, { coalesce: false })).subscribe({
+// For a state, such as the version to deploy, pass `{ coalesce: true }`: two events can arrive swapped.
+connect(({ event }) => event(name, payload)).subscribe({
   next: () => console.log(`sent ${name}`),
   error: printError,
 })

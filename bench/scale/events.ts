@@ -23,7 +23,7 @@ export async function manyEvents(): Promise<void> {
     await agent.streaming('user')
     const fire = async (count: number) => {
       for (let fired = 0; fired < count; fired += BURST) {
-        for (let index = 0; index < BURST; index++) agent.userEvent('tick', 'payload', { coalesce: false })
+        for (let index = 0; index < BURST; index++) agent.userEvent('tick', 'payload')
         await agent.drained()
       }
     }

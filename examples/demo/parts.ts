@@ -90,8 +90,8 @@ const event: Part = {
       map(({ name, data }) => `${name}: ${data.version}`),
     )
     const sent$ = merge(
-      receiver.event('deploy', '{"version":123}', { coalesce: false }),
-      sender.event('deploy', '{"version":"v1.2.3"}', { coalesce: false }),
+      receiver.event('deploy', '{"version":123}'),
+      sender.event('deploy', '{"version":"v1.2.3"}'),
     ).pipe(ignoreElements())
     return merge(skipped$, received$, afterStreams(agents, sent$)).pipe(take(2), toArray())
   },

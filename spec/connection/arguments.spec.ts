@@ -35,15 +35,15 @@ describe('a command is sent with the body that Serf expects', () => {
   it.each<[string, unknown, Command]>([
     ['handshake', { Version: 1 }, (to) => to.handshake()],
     ['auth', { AuthKey: 'secret' }, (to) => to.auth('secret')],
-    ['event', { Name: 'deploy', Payload: null, Coalesce: true }, (to) => to.event('deploy')],
+    ['event', { Name: 'deploy', Payload: null, Coalesce: false }, (to) => to.event('deploy')],
     [
       'event',
-      { Name: 'deploy', Payload: Buffer.from('é'), Coalesce: false },
-      (to) => to.event('deploy', 'é', { coalesce: false }),
+      { Name: 'deploy', Payload: Buffer.from('é'), Coalesce: true },
+      (to) => to.event('deploy', 'é', { coalesce: true }),
     ],
     [
       'event',
-      { Name: 'deploy', Payload: Buffer.from('v1'), Coalesce: true },
+      { Name: 'deploy', Payload: Buffer.from('v1'), Coalesce: false },
       (to) => to.event('deploy', 'v1', { coalesce: undefined }),
     ],
     ['force-leave', { Node: 'b', Prune: false }, (to) => to.forceLeave('b')],

@@ -108,9 +108,7 @@ describe.each(agentKinds)('one socket, on $kind', ({ start }) => {
       mergeMap((index) => connection.query('flight', `${index}`, { until: 'everyone', timeout: 20_000 })),
       toArray(),
     )
-    const fired = forkJoin(
-      many.slice(0, 50).map((index) => connection.event('flight', `${index}`, { coalesce: false })),
-    )
+    const fired = forkJoin(many.slice(0, 50).map((index) => connection.event('flight', `${index}`)))
     const [replies, responses] = await valueOf(forkJoin([known, asked, fired]))
 
     replies.forEach((reply, index) => {
@@ -178,10 +176,10 @@ it('unsubscribing at any moment leaves the connection usable, and sends stop onc
   await until('they are sent', () => bodies('members').length === 1)
   // In the middle: records have come, and others follow.
   const late = await listening(connection, connection.stream('user:seen'))
-  await valueOf(connection.event('seen', 'one', { coalesce: false }))
+  await valueOf(connection.event('seen', 'one'))
   await late.find('the first event')
   late.unsubscribe()
-  await valueOf(connection.event('seen', 'two', { coalesce: false }))
+  await valueOf(connection.event('seen', 'two'))
   await seen.find('the second event', ({ text }) => text === 'two')
 
   const streams = requests.values.filter(({ command }) => command === 'stream')

@@ -20,14 +20,14 @@ async function deployTwice(page: string) {
 }
 
 // By default, `serf event` coalesces, and the agent would deliver only the second version.
-it.each(['getting-started.md', 'events.md'])(
-  'the command in %s delivers each of two deploys in quick succession',
-  async (page) => {
-    expect((await deployTwice(page)).map(({ text }) => text)).toEqual(['v1', 'v2'])
-  },
-)
+it('the command in getting-started.md delivers each of two deploys in quick succession', async () => {
+  expect((await deployTwice('getting-started.md')).map(({ text }) => text)).toEqual(['v1', 'v2'])
+})
 
 // Without coalescing, another node can get the two in any order, and its script would save the older version last.
-it('the command in handler-events.md lets the agent keep only the latest deploy', async () => {
-  expect((await deployTwice('handler-events.md')).at(-1)).toMatchObject({ text: 'v2', coalesce: true })
-})
+it.each(['events.md', 'handler-events.md'])(
+  'the command in %s lets the agent keep only the latest deploy',
+  async (page) => {
+    expect((await deployTwice(page)).at(-1)).toMatchObject({ text: 'v2', coalesce: true })
+  },
+)

@@ -15,7 +15,7 @@ copyPackages(folder, ['zod'])
 
 async function deploy(agent: TestAgent, ...payloads: string[]): Promise<void> {
   await agent.streaming('user:deploy')
-  for (const payload of payloads) agent.userEvent('deploy', payload, { coalesce: false })
+  for (const payload of payloads) agent.userEvent('deploy', payload)
 }
 
 it('ask.mjs prints the answers, and ends with status 1 if no agent runs', async () => {
@@ -225,7 +225,7 @@ it('reload.mjs reloads only once more for all events that arrive during a reload
   await using program = start(agent, save('reload.mjs', slow))
   await program.printed('reloaded\n')
   await agent.streaming('user:config')
-  for (const payload of ['1', '2', '3']) agent.userEvent('config', payload, { coalesce: false })
+  for (const payload of ['1', '2', '3']) agent.userEvent('config', payload)
   expect(await program.ended).toEqual({ status: 0, stdout: 'reloaded\nreloaded\n', stderr: '' })
 })
 
@@ -258,11 +258,13 @@ it('the programs that show events and progress only deploy if the reader types t
   using sent = observe(agent.requests$.pipe(filter(({ command }) => ['event', 'query'].includes(command))))
   await start(agent, '--input-type=module', '--eval', fromManual('progress.mjs')).ended
   await start(agent, save('send.mjs')).ended
-  await start(agent, 'send.mjs', 'deploy', 'v1').ended
+  await start(agent, 'send.mjs', 'page-changed', '/cart').ended
+  await start(agent, save('send-version.mjs'), 'v1').ended
   expect(sent.values.map(({ body }) => body)).toMatchObject([
     { Name: 'load' },
     { Name: 'hello' },
-    { Name: 'deploy', Payload: Buffer.from('v1'), Coalesce: false },
+    { Name: 'page-changed', Payload: Buffer.from('/cart'), Coalesce: false },
+    { Name: 'deploy', Payload: Buffer.from('v1'), Coalesce: true },
   ])
 })
 

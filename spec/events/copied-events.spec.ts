@@ -36,7 +36,7 @@ describe.each(agentKinds)('events are data, $kind', ({ start }) => {
           respond(({ text }) => text, { onError: (error) => void posted.push(error) }),
         ),
       )
-      await valueOf(client.event('deploy', 'v1 ü', { coalesce: false }))
+      await valueOf(client.event('deploy', 'v1 ü'))
       const ask = (name: string, timeout: number) =>
         valuesOf(client.query(name, 'now', { timeout, until: { responses: 1 } }))
       expect((await ask('kept', 10_000)).map(({ text }) => text)).toEqual(['now 5'])

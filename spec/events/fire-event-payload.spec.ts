@@ -30,7 +30,7 @@ describe.each(agentKinds)('event, on $kind', ({ startCluster }) => {
   const named = (name: string) => (event: UserEvent) => event.name === name
 
   it('emits undefined, and reaches every member', async () => {
-    const fired = await valuesOf(connection.event('deploy', 'v1.2.3', { coalesce: false }))
+    const fired = await valuesOf(connection.event('deploy', 'v1.2.3'))
 
     expect(fired).toEqual([undefined])
     for (const received of [here, there]) {
@@ -48,11 +48,22 @@ describe.each(agentKinds)('event, on $kind', ({ startCluster }) => {
     }
   })
 
-  it('coalesces by default: of two events only the newer one is delivered', async () => {
+  it('delivers each of five events in a row by default', async () => {
+    const pages = ['/1', '/2', '/3', '/4', '/5']
+    for (const page of pages) await valueOf(connection.event('page-changed', page))
+
+    for (const received of [here, there]) {
+      const texts = () => received.values.filter(named('page-changed')).map(({ text }) => text)
+      await until('all five', () => texts().length === 5)
+      expect(texts().sort()).toEqual(pages)
+    }
+  })
+
+  it('delivers only the newer one of two events with coalesce', async () => {
     // Both at once: a busy machine could be longer between the two than the agent waits for a newer one.
     await Promise.all([
-      valueOf(connection.event('newest', 'first')),
-      valueOf(connection.event('newest', 'second')),
+      valueOf(connection.event('newest', 'first', { coalesce: true })),
+      valueOf(connection.event('newest', 'second', { coalesce: true })),
     ])
 
     const event = await here.find('the event', named('newest'))
@@ -70,7 +81,7 @@ describe.each(agentKinds)('event, on $kind', ({ startCluster }) => {
     ['nothing', undefined],
   ])('carries %s', async (what, payload) => {
     const expected = Buffer.from(payload ?? '')
-    await valueOf(connection.event(`payload of ${what}`, payload, { coalesce: false }))
+    await valueOf(connection.event(`payload of ${what}`, payload))
 
     for (const received of [here, there]) {
       const event = await received.find('the event', named(`payload of ${what}`))
@@ -83,21 +94,20 @@ describe.each(agentKinds)('event, on $kind', ({ startCluster }) => {
     ['utf-16, as Windows saves it', Buffer.from('\ufeffgrüße', 'utf16le')],
     ['utf-16, as iconv writes it on a Mac', Buffer.from('\ufeffgrüße', 'utf16le').swap16()],
   ])('has the text that was typed: %s', async (name, payload) => {
-    await valueOf(connection.event(name, payload, { coalesce: false }))
+    await valueOf(connection.event(name, payload))
 
     const event = await here.find('the event', named(name))
     expect([event.text, event.payload]).toEqual(['grüße', payload])
   })
 
   it.each(oddNames)('can have the name %j', async (name) => {
-    await valueOf(connection.event(name, 'here', { coalesce: false }))
+    await valueOf(connection.event(name, 'here'))
 
     expect((await here.find('the event', named(name))).text).toBe('here')
   })
 
   it('is one event when two nodes fire the same in the same moment, unless the payloads differ', async () => {
-    const fire = (from: Connection, name: string, payload: string) =>
-      valueOf(from.event(name, payload, { coalesce: false }))
+    const fire = (from: Connection, name: string, payload: string) => valueOf(from.event(name, payload))
     const count = (name: string) => here.values.filter(named(name)).length
     // A busy machine may carry out the second after it has heard of the first.
     for (let round = 1; count(`same-${round - 1}`) !== 1; round++) {
@@ -114,11 +124,11 @@ describe.each(agentKinds)('event, on $kind', ({ startCluster }) => {
     { what: 'a name', name: 'x'.repeat(513), payload: '' },
     { what: 'an encoding', name: 'big', payload: 'x'.repeat(505) },
   ])('is refused for $what beyond 512 bytes, and the connection goes on', async ({ name, payload }) => {
-    const refusal = await refusalOf(cluster[0], connection.event(name, payload, { coalesce: false }))
+    const refusal = await refusalOf(cluster[0], connection.event(name, payload))
 
     expect(refusal).toMatchObject({ code: 'AGENT_ERROR', command: 'event', body: undefined })
     expect(refusal.message).toContain('exceeds configured limit of 512 bytes')
-    await valueOf(connection.event('after it', name.slice(0, 100), { coalesce: false }))
+    await valueOf(connection.event('after it', name.slice(0, 100)))
     await here.find('the event after', named('after it'))
     expect(here.values.filter(named('big'))).toEqual([])
   })

@@ -21,7 +21,7 @@ describe('gaps$ after a reconnect', () => {
         agent = await agent.restarted()
         using other = await opened(agent)
         await gaps.reaches(round)
-        await valueOf(other.event(`after ${round}`, undefined, { coalesce: false }))
+        await valueOf(other.event(`after ${round}`))
         await events.find(`event ${round}`, ({ name }) => name === `after ${round}`)
       }
     } finally {
@@ -113,7 +113,7 @@ describe('gaps$ with watchDrops', () => {
     using source = await opened(agent)
     const payload = Buffer.alloc(450)
     const flood$ = range(0, 4_000).pipe(
-      mergeMap(() => source.event('flood', payload, { coalesce: false }), 1_000),
+      mergeMap(() => source.event('flood', payload), 1_000),
       toArray(),
     )
     const isDropping = async () => {

@@ -39,9 +39,9 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
     valuesOf(
       merge(
         other.query('unasked', 'q1', { timeout: 100 }),
-        other.event('unasked', 'u1', { coalesce: false }),
+        other.event('unasked', 'u1'),
         other.query('wanted', 'q2', { timeout: 100 }),
-        other.event('wanted', 'u2', { coalesce: false }),
+        other.event('wanted', 'u2'),
       ),
     )
 
@@ -72,8 +72,8 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
     async (name) => {
       using stream = await listening(connection, connection.stream(`user:${name}`))
 
-      await valueOf(other.event('another', '', { coalesce: false }))
-      await valueOf(other.event(name, '', { coalesce: false }))
+      await valueOf(other.event('another'))
+      await valueOf(other.event(name))
 
       await stream.find('the event')
       expect(titles(stream)).toEqual([`user ${name}`])
@@ -129,7 +129,7 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
     await before.find('the last event before')
     using stream = await listening(connection, connection.stream('user'))
 
-    await valueOf(other.event('since', undefined, { coalesce: false }))
+    await valueOf(other.event('since'))
 
     await stream.find('the event since', ({ name }) => name === 'since')
     expect(titles(stream)).toEqual(['user since'])
@@ -154,7 +154,7 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
     const updated = await updates.find('the new tag', ({ members }) =>
       members.some(({ tags }) => tags['role'] === 'watcher'),
     )
-    await valueOf(other.event('the end', undefined, { coalesce: false }))
+    await valueOf(other.event('the end'))
     await others.find('the end')
 
     expect(joined.type).toBe('member-join')

@@ -24,7 +24,7 @@ describe.each(agentKinds)('a stream that is unsubscribed, on $kind', ({ start })
 
     stopped.unsubscribe()
     await valueOf(connection.stats())
-    await valueOf(other.event('after', undefined, { coalesce: false }))
+    await valueOf(other.event('after'))
     await goesOn.find('the event after', ({ name }) => name === 'after')
     await valueOf(connection.stats())
     if (query.type === 'query') await valueOf(query.respond('late'))

@@ -31,7 +31,7 @@ const sendPages = (host: Host, count: number): Child =>
     import { firstValueFrom } from 'rxjs'
     import { createClient } from 'serfx'
     const { event } = createClient()
-    for (let page = 0; page < ${count}; page++) await firstValueFrom(event('page-' + page, '', { coalesce: false }))`)
+    for (let page = 0; page < ${count}; page++) await firstValueFrom(event('page-' + page))`)
 
 it.concurrent('100 events at once reach another host', async () => {
   await using network = await startCluster(2)

@@ -29,7 +29,7 @@ describe('the unit test of "Without an agent", if its code also sends an event,'
   const JEST = quote(join(__dirname, '../../node_modules/jest/bin/jest.js'))
 
   function runUnitTest(host: Host, test: string) {
-    const send = "client.event('deploy', 'unit test', { coalesce: false })"
+    const send = "client.event('deploy', 'unit test')"
     const sending = replaced(test, 'members().pipe(', `members().pipe(delayWhen(() => ${send}), `)
     const { code } = transformSync(`import { delayWhen } from 'rxjs'\n${sending}`, {
       loader: 'ts',
@@ -64,7 +64,7 @@ describe('a module and a script that each make a client of their own', () => {
     import { firstValueFrom } from 'rxjs'
     import { createClient } from 'serfx'
     const client = createClient()
-    export const deploy = (version) => firstValueFrom(client.event('deploy', version, { coalesce: false }))`
+    export const deploy = (version) => firstValueFrom(client.event('deploy', version))`
 
   const SCRIPT = `
     import { events$, respond } from 'serfx/handler'

@@ -103,7 +103,7 @@ describe.each(agentKinds)('join, on $kind', ({ start }) => {
       { name: 'old', text: 'news', coalesce: false },
       { name: 'old', text: 'more news', coalesce: false },
     ])
-    await valueOf(notReplayed.event('new', undefined, { coalesce: false }))
+    await valueOf(notReplayed.event('new'))
     await without.find('the new event', ({ name }) => name === 'new')
     expect(without.values.map(({ name }) => name)).toEqual(['new'])
   })

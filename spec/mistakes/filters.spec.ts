@@ -29,7 +29,7 @@ it('a name with a * matches itself', async () => {
   const handler = jest.fn<undefined, []>()
   agent.onUserEvent(name, handler)
   const events = observe(own.stream(`user:${name}`).pipe(ofUser(name)))
-  await valueOf(own.event(name, '', { coalesce: false }))
+  await valueOf(own.event(name))
   expect(await events.reaches(1)).toMatchObject([{ name }])
   expect(handler).toHaveBeenCalledTimes(1)
   expect(warnings.messages).toContainEqual(expect.stringContaining('onUserEvent compares names exactly'))

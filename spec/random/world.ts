@@ -160,8 +160,7 @@ export class World {
   fire(text: string, except?: SimulatedAgent): void {
     this.events.push(text)
     this.firedAt.set(text, now())
-    for (const { test } of this.agents)
-      if (test.running && test !== except?.test) test.userEvent('e', text, { coalesce: false })
+    for (const { test } of this.agents) if (test.running && test !== except?.test) test.userEvent('e', text)
   }
 
   private onStatus(status: ClientStatus): void {

@@ -19,7 +19,7 @@ const again = (agent: SerfAgent, options = {}) => SerfAgent.start({ ...where(age
 async function fires(client: ReturnType<typeof createClient>, seen: () => number): Promise<void> {
   const before = seen()
   await until('an event arrives', async () => {
-    await valueOf(client.event('alive', '', { coalesce: false }))
+    await valueOf(client.event('alive'))
     return seen() > before
   })
 }
@@ -36,7 +36,7 @@ describe('an agent that is killed', () => {
       const stream = observe(client.stream('user'))
       await fires(client, () => stream.values.length)
       const read = () => observe(client.members())
-      const write = () => observe(client.event('x', '', { coalesce: false }))
+      const write = () => observe(client.event('x'))
       const reads = Array.from({ length: 500 }, read)
       const writes = Array.from({ length: 500 }, write)
       await until('replies come in', () => reads.some(({ ended }) => ended))

@@ -133,7 +133,7 @@ describe.each(agentKinds)('drain, $kind', ({ start }) => {
     const arrived = observe(events$)
     const batches = observe(events$.pipe(bufferTime(60_000), takeUntil(client.draining$)))
     const repeated = observe(events$.pipe(repeat(), takeUntil(client.draining$)))
-    await valueOf(client.event('audit', '', { coalesce: false }))
+    await valueOf(client.event('audit'))
     await arrived.reaches(1)
     await valueOf(client.drain())
     expect(batches.values).toEqual([arrived.values])

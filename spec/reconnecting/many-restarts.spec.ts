@@ -29,7 +29,7 @@ it('while an agent restarts 50 times, every request ends once, and every stream 
   )
 
   const requests: Recording<unknown>[] = []
-  const fire = () => client.event('storm', `${requests.length}`, { coalesce: false })
+  const fire = () => client.event('storm', `${requests.length}`)
   const cheap = [client.members, client.stats, () => client.getCoordinate('storm')]
   const others = [
     fire,
@@ -56,7 +56,7 @@ it('while an agent restarts 50 times, every request ends once, and every stream 
   clearInterval(ticker)
   await until('every request has ended', () => requests.every(({ ended }) => ended))
   await until('every stream continues', async () => {
-    await valueOf(client.event('storm', 'last', { coalesce: false }))
+    await valueOf(client.event('storm', 'last'))
     return streams.every(({ values }) => values.at(-1)?.text === 'last')
   })
 

@@ -71,7 +71,7 @@ describe('a script ends by itself', () => {
       'with a stream that lingers',
       `const client = createClient({ ...where, watchDrops: true })
        const seen = firstValueFrom(client.stream('user:x'))
-       await firstValueFrom(client.event('x', 'text', { coalesce: false }))
+       await firstValueFrom(client.event('x', 'text'))
        return (await seen).text`,
       'text',
     ],

@@ -27,12 +27,12 @@ async function stalledClient(): Promise<WireConnection> {
 }
 
 describe('user events of a TestAgent', () => {
-  it('are coalesced by name, unless they say otherwise', async () => {
+  it('arrive at once by default, and are coalesced by name if they say so', async () => {
     using connection = await opened(agent)
     using events = await listening(connection, connection.stream('user'))
-    agent.userEvent('deploy', 'v1')
-    agent.userEvent('deploy', 'v2')
-    agent.userEvent('restart', 'now', { coalesce: false })
+    agent.userEvent('deploy', 'v1', { coalesce: true })
+    agent.userEvent('deploy', 'v2', { coalesce: true })
+    agent.userEvent('restart', 'now')
     expect(await events.reaches(2)).toMatchObject([
       { type: 'user', name: 'restart', ltime: 3, payload: Buffer.from('now'), coalesce: false },
       { type: 'user', name: 'deploy', ltime: 2, payload: Buffer.from('v2'), coalesce: true },
@@ -42,7 +42,7 @@ describe('user events of a TestAgent', () => {
   it('keep the order of the newest of each name', async () => {
     using connection = await opened(agent)
     using events = await listening(connection, connection.stream('user'))
-    for (const name of ['pause', 'resume', 'pause']) agent.userEvent(name)
+    for (const name of ['pause', 'resume', 'pause']) agent.userEvent(name, '', { coalesce: true })
     expect(await events.reaches(2)).toMatchObject([{ name: 'resume' }, { name: 'pause' }])
   })
 
@@ -58,10 +58,10 @@ describe('user events of a TestAgent', () => {
   it('reach the handler of the test, whoever fires them', async () => {
     const seen: unknown[] = []
     agent.onUserEvent('deploy', (event) => void seen.push(event))
-    agent.userEvent('deploy', 'v1', { coalesce: false })
+    agent.userEvent('deploy', 'v1')
     using connection = await opened(agent)
-    await valueOf(connection.event('deploy', 'v2', { coalesce: false }))
-    await valueOf(connection.event('other', 'v3', { coalesce: false }))
+    await valueOf(connection.event('deploy', 'v2'))
+    await valueOf(connection.event('other', 'v3'))
     expect(seen).toEqual([
       { name: 'deploy', payload: Buffer.from('v1'), text: 'v1', ltime: 1, coalesce: false },
       { name: 'deploy', payload: Buffer.from('v2'), text: 'v2', ltime: 2, coalesce: false },
@@ -84,7 +84,7 @@ describe('user events of a TestAgent', () => {
     const warnings = jest.spyOn(process, 'emitWarning').mockReturnValue()
     for (const name of ['user:created', 'user:deploy']) agent.onUserEvent(name, () => undefined)
     agent.onQuery('query:load', () => '1')
-    for (const name of ['user:created', 'deploy']) agent.userEvent(name, '', { coalesce: false })
+    for (const name of ['user:created', 'deploy']) agent.userEvent(name)
     using connection = await opened(agent)
     expect(await valuesOf(connection.query('load', '', { timeout: 1 }))).toEqual([])
     expect(warnings.mock.calls.map(([message]) => message)).toEqual([
@@ -96,7 +96,7 @@ describe('user events of a TestAgent', () => {
   it('all arrive, however many are fired at once', async () => {
     using connection = await opened(agent)
     using stream = await listening(connection, connection.stream('user'))
-    for (let count = 1; count <= 5_000; count++) agent.userEvent('tick', `${count}`, { coalesce: false })
+    for (let count = 1; count <= 5_000; count++) agent.userEvent('tick', `${count}`)
     const received = await stream.reaches(5_000)
     expect(received.map(({ ltime }) => ltime)).toEqual(Array.from({ length: 5_000 }, (_, index) => index + 1))
   })
@@ -107,7 +107,7 @@ describe('user events of a TestAgent', () => {
     using log = await listening(connection, connection.monitor('warn'))
     const line = await until('events are dropped', () => {
       for (let count = 0; count < 100; count++) {
-        agent.userEvent('tick', 'x'.repeat(90_000), { coalesce: false })
+        agent.userEvent('tick', 'x'.repeat(90_000))
       }
       return log.values.find((text) => text.includes('Dropping event'))
     })
@@ -122,7 +122,7 @@ describe('user events of a TestAgent', () => {
     await wire.received(1)
     wire.send(requestBytes('stop', 3, { Stop: 2 }))
     await wire.received(2)
-    for (const name of ['a', 'b', 'c']) late.userEvent(name, undefined, { coalesce: false })
+    for (const name of ['a', 'b', 'c']) late.userEvent(name)
     await wire.received(6)
     await wire.settled()
     const records = wire.objects.slice(2).map(unpack)
@@ -139,7 +139,7 @@ describe('a check in onUserEvent, for an event that is held back,', () => {
       throw error
     })
     using connection = await opened(holding)
-    await valueOf(connection.event('deploy', 'v1'))
+    await valueOf(connection.event('deploy', 'v1', { coalesce: true }))
     return holding
   }
 
@@ -161,7 +161,7 @@ it('drained() waits for a client that reads slowly', async () => {
   let isWaiting = false
   while (!isWaiting) {
     // Less than the high-water mark of a socket, so that Node reports no 'drain'.
-    agent.userEvent('tick', 'x'.repeat(10_000), { coalesce: false })
+    agent.userEvent('tick', 'x'.repeat(10_000))
     drained = agent.drained()
     isWaiting = await Promise.race([
       drained.then(() => false),
@@ -181,7 +181,7 @@ describe('streaming()', () => {
     using other = await listening(connection, connection.stream('query'))
     using stream = observe(connection.stream(['user', 'member-join']))
     await streaming
-    agent.userEvent('deploy', 'v1', { coalesce: false })
+    agent.userEvent('deploy', 'v1')
     expect((await stream.find('the event')).type).toBe('user')
     expect(other.values).toEqual([])
     await agent.streaming()
@@ -255,7 +255,7 @@ it('streaming() waits for a new client after a restart too', async () => {
   using second = createClient(options)
   const events = observe(second.stream('user'))
   await restarted.streaming('user')
-  restarted.userEvent('deploy', 'v1', { coalesce: false })
+  restarted.userEvent('deploy', 'v1')
   await until('the event arrives', () => events.values.length === 1)
 })
 

@@ -34,7 +34,7 @@ describe.each(['before', 'after'])("jest's fake timers, installed %s the agent s
   it('delay no event of a stream', async () => {
     const deployed = firstValueFrom(client.stream('user:deploy'))
     await agent.streaming('user:deploy')
-    agent.userEvent('deploy', 'v1', { coalesce: false })
+    agent.userEvent('deploy', 'v1')
     await expect(deployed).resolves.toMatchObject({ text: 'v1' })
   })
 
@@ -119,7 +119,7 @@ describe("jest's fake timers with advanceTimers", () => {
     await agent.streaming('user:deploy')
     await agent.restart()
     await agent.streaming('user:deploy')
-    agent.userEvent('deploy', 'v1', { coalesce: false })
+    agent.userEvent('deploy', 'v1')
     expect(await deploys.reaches(1)).toMatchObject([{ text: 'v1' }])
   })
 })

@@ -155,9 +155,9 @@ describe('test agents', () => {
 
   it('pass on what a handler fires during a replay', async () => {
     const seen: string[] = []
-    web.userEvent('deploy', '', { coalesce: false })
+    web.userEvent('deploy')
     web.onUserEvent('done', ({ text }) => void seen.push(text))
-    spare.onUserEvent('deploy', () => spare.userEvent('done', 'by spare', { coalesce: false }))
+    spare.onUserEvent('deploy', () => spare.userEvent('done', 'by spare'))
     using connection = await opened(spare)
     await valueOf(connection.join(web.gossip, { replay: true }))
     expect(seen).toEqual(['by spare'])

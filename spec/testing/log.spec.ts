@@ -8,7 +8,7 @@ it.each(agentKinds)('the log of a $kind has lines about members and events', asy
   try {
     using connection = await opened(agents[0])
     using log = await listening(connection, connection.monitor('info'))
-    await valueOf(connection.event('deploy', 'v1', { coalesce: false }))
+    await valueOf(connection.event('deploy', 'v1'))
     await valuesOf(connection.query('load', '', { timeout: 100 }))
     await valueOf(connection.tags({ role: 'web' }))
     for (const text of [

@@ -201,7 +201,7 @@ describe('test agents that have joined', () => {
     await using cluster = await startTwo()
     const { one, two, connection } = cluster
     using events = await listening(connection, connection.stream('user'))
-    const fire = (agent: TestAgent, text: string) => agent.userEvent('deploy', text, { coalesce: false })
+    const fire = (agent: TestAgent, text: string) => agent.userEvent('deploy', text)
     for (const agent of [one, two]) fire(agent, 'at once')
     fire(one, 'in turn')
     await events.find('the first', ({ text }) => text === 'in turn')

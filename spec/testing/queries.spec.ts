@@ -110,7 +110,7 @@ it.each<[string, (agent: TestAgent) => unknown]>([
   const agent = await TestAgent.start()
   prepare(agent)
   using connection = await opened(agent)
-  agent.userEvent('bad', undefined, { coalesce: false })
+  agent.userEvent('bad')
   expect(await valuesOf(connection.query('bad', undefined, { timeout: 100 }))).toEqual([])
   await expect(agent.stop()).rejects.toMatchObject({ cause: new Error('not today') })
   await agent.stop()

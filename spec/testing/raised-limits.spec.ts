@@ -37,7 +37,7 @@ describe.each([
 
   it('accepts events up to its limit', async () => {
     using events = await listening(connection, connection.stream('user'))
-    await valueOf(connection.event('big', 'x'.repeat(1900), { coalesce: false }))
+    await valueOf(connection.event('big', 'x'.repeat(1900)))
     expect((await events.find('the event')).payload).toHaveLength(1900)
     const refusal = await refusalOf(agent, connection.event('big', 'x'.repeat(2048)))
     expect(refusal.message).toContain('exceeds configured limit of 2048 bytes')

@@ -27,7 +27,7 @@ export const CALLS: Steps = {
   members: { weight: 6, run: ({ client }) => ({ source$: client.members(), commands: 1 }) },
   event: {
     weight: 8,
-    run: ({ client }, _, id) => ({ source$: client.event('e', id, { coalesce: false }), ...ONE_EFFECT }),
+    run: ({ client }, _, id) => ({ source$: client.event('e', id), ...ONE_EFFECT }),
   },
   tags: { weight: 6, run: (world, _, id) => setTag(world, 'id', id) },
   query: {

@@ -30,7 +30,7 @@ export async function pruneDuringEvents(agent: SerfAgent, retired: readonly Serf
   const ticks$ = interval(200).pipe(takeUntil(dropped))
   return await lastValueFrom(
     ticks$.pipe(
-      concatMap((index) => sender.event('deploy', `v${index}`, { coalesce: false })),
+      concatMap((index) => sender.event('deploy', `v${index}`)),
       count(),
     ),
   )
