@@ -21,7 +21,7 @@ describe.each(agentKinds)('monitor, on $kind', ({ start }) => {
 
   /** Lets the agent log a line at each of three levels, which all have this mark. */
   const logAll = async (mark: string) => {
-    await valueOf(other.event(mark)) // DEBUG
+    await valueOf(other.event(mark, 's3cret')) // DEBUG
     await valueOf(other.forceLeave(mark)) // INFO
     await refusalOf(agent, other.join(`${mark}/no host`)) // WARN
   }
@@ -33,7 +33,7 @@ describe.each(agentKinds)('monitor, on $kind', ({ start }) => {
   const levelsOf = ({ values }: Recording<string>) =>
     new Set(values.map((line) => /\[(\w+)\]/.exec(line)?.[1] ?? line))
 
-  it('emits the earlier lines of the log, then new ones, at DEBUG by default', async () => {
+  it('emits the earlier lines of the log, then new ones, without payloads by default', async () => {
     await logAll('the-past')
     using connection = await opened(agent)
     using monitor = await listening(connection, connection.monitor())
@@ -44,8 +44,8 @@ describe.each(agentKinds)('monitor, on $kind', ({ start }) => {
 
     expect(before).toMatch(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d \[INFO\] agent: .*the-past$/)
     expect(now).toMatch(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d \[INFO\] agent: .*the-present$/)
-    expect(monitor.values.filter(having('[DEBUG]', 'the-past'))).not.toEqual([])
-    expect(monitor.values.filter(having('[DEBUG]', 'the-present'))).not.toEqual([])
+    expect(monitor.values.filter(having('[DEBUG]'))).toEqual([])
+    expect(monitor.values.filter(having('s3cret'))).toEqual([])
   })
 
   it.each<{ level: LogLevel; told: string[]; kept: string[] }>([
@@ -108,7 +108,7 @@ describe.each(agentKinds)('monitor, on $kind', ({ start }) => {
   it('goes on for a client with the log of the restarted agent', async () => {
     const mortal = await start()
     using client = createClient({ port: mortal.port, reconnect: { initialDelay: 10, maxDelay: 50 } })
-    using monitor = observe(client.monitor())
+    using monitor = observe(client.monitor('debug'))
     await valueOf(client.event('before'))
     await monitor.find('the line before', having('before'))
     const restarted = await mortal.restarted()
