@@ -50,8 +50,6 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
     { filter: 'user:wanted', expected: ['user wanted'] },
     { filter: 'query', expected: ['query unasked', 'query wanted'] },
     { filter: 'query:wanted', expected: ['query wanted'] },
-    { filter: 'user:', expected: ['user unasked', 'user wanted'] },
-    { filter: 'query:', expected: ['query unasked', 'query wanted'] },
     { filter: ['query:wanted', 'user:wanted'], expected: ['query wanted', 'user wanted'] },
     { filter: ['user', 'query:wanted'], expected: ['user unasked', 'query wanted', 'user wanted'] },
     { filter: ['member-failed', 'user:wanted'], expected: ['user wanted'] },

@@ -1,4 +1,4 @@
-import { createClient, filterMembers, ofQuery, ofUser } from 'serfx'
+import { createClient, type EventFilter, filterMembers, ofQuery, ofUser } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
@@ -19,6 +19,16 @@ it.each<[string, () => unknown, string]>([
   run()
   run()
   expect(warnings.messages).toEqual([expect.stringContaining(advice)])
+})
+
+it.each<[EventFilter | EventFilter[], string]>([
+  ['query:', "write 'query' for all"],
+  ['user:', "write 'user' for all"],
+  ['user: ', "write 'user' for all"],
+  [['member-join', 'query:'], "write 'query' for all"],
+])('the filter %j is refused, because an agent would take it for every name', (filter, advice) => {
+  expect(() => client.stream(filter)).toThrow(TypeError)
+  expect(() => client.stream(filter)).toThrow(advice)
 })
 
 it('a name with a * matches itself', async () => {
