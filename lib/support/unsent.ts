@@ -39,7 +39,7 @@ interface ProcessState {
   readonly expected: Map<string, number>
   /** The commands of `CHANGES` that have been subscribed, and not written yet. */
   readonly unwritten: Set<string>
-  /** Functions that write what is waiting for an open socket. */
+  /** Functions that write what is waiting for an open socket, or warn of what cannot be written yet. */
   readonly writeAtExit: Set<() => void>
 }
 
@@ -65,8 +65,7 @@ function onExit(
   for (const [method, count] of expected) if (count > 0) warnAtExit(neverSubscribed(method))
   if (status !== 0) return
   if (created && !subscribed) warnAtExit(neverSubscribed(created))
-  for (const method of Array.from(unwritten, methodOf))
-    warnAtExit(`${method}() was not sent, because the process has exited first. Write ${awaited(method)}.`)
+  for (const command of unwritten) warnAtExit(notWritten(methodOf(command)))
 }
 
 export function onCreated({ method }: MethodCall): void {
@@ -115,12 +114,24 @@ export function expectWrite(command: string): (() => void) | undefined {
   return () => (isFirstTurn ? nextTurn(() => onWritten(command)) : onWritten(command))
 }
 
+/** Like `expectWrite`, for a command that waits before it begins. Returns a function to call when the wait ends. */
+export function expectLaterWrite(command: string): () => void {
+  const warn = (): void => {
+    if (!process.exitCode) warnAtExit(notWritten(methodOf(command)))
+  }
+  writeAtExit().add(warn)
+  return () => writeAtExit().delete(warn)
+}
+
 export const onWritten = (command: string): void => void state().unwritten.delete(command)
 
 export const writeAtExit = (): Set<() => void> => state().writeAtExit
 
 const awaited = (method: string): string =>
   `await firstValueFrom(${method}(…)), with firstValueFrom from rxjs`
+
+const notWritten = (method: string): string =>
+  `${method}() was not sent, because the process has exited first. Write ${awaited(method)}.`
 
 function neverSubscribed(name: string): string {
   const problem = 'has done nothing, because nobody has subscribed to it'

@@ -3,6 +3,7 @@ import type { Child } from '../support/hosts/child'
 import { agentOf, startCluster } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
+import { fromManual, replaced } from '../support/hosts/manual'
 import { needs } from '../support/run/needs'
 
 const { it } = needs('linux')
@@ -26,32 +27,79 @@ async function startReader(host: Host): Promise<Child> {
   return reader
 }
 
+/** Sends the events at once, and prints the name of each that was accepted, or the code of its error. */
 const sendPages = (host: Host, count: number): Child =>
   host.node(`
-    import { firstValueFrom } from 'rxjs'
     import { createClient } from 'serfx'
     const { event } = createClient()
-    for (let page = 0; page < ${count}; page++) await firstValueFrom(event('page-' + page))`)
+    for (let page = 0; page < ${count}; page++)
+      event('page-' + page).subscribe({
+        next: () => console.log('page-' + page),
+        error: ({ code, notSent }) => console.log(code, notSent),
+      })`)
+
+const pagesOf = ({ lines }: Child): Set<string> => new Set(lines.filter((line) => /^page-\d+$/.test(line)))
 
 it.concurrent('100 events at once reach another host', async () => {
   await using network = await startCluster(2)
   const reader = await startReader(network.host(2))
   await sendPages(network.host(1), 100).succeeded()
-  await eventually(() => expect(new Set(reader.stdout.match(/page-\d+\n/g)).size).toBe(100))
+  await eventually(() => expect(pagesOf(reader).size).toBe(100))
 })
 
-it.concurrent('another host discards some of 2,000 events, without an error or a gap', async () => {
+it.concurrent(
+  'a burst of 1,000 events is partly refused, and the accepted ones reach every node',
+  async () => {
+    await using network = await startCluster(3)
+    const readers = await Promise.all([2, 3].map((number) => startReader(network.host(number))))
+    const sender = sendPages(network.host(1), 1_000)
+    await sender.succeeded()
+
+    const accepted = pagesOf(sender)
+    expect(accepted.size).toBeGreaterThan(200)
+    expect(accepted.size).toBeLessThan(512)
+    expect(sender.lines.filter((line) => line === 'TOO_MANY_EVENTS true')).toHaveLength(1_000 - accepted.size)
+    for (const reader of readers) {
+      await eventually(() => expect(pagesOf(reader).size).toBeGreaterThanOrEqual(accepted.size * 0.98))
+      expect([...pagesOf(reader)].filter((page) => !accepted.has(page))).toEqual([])
+    }
+  },
+)
+
+it.concurrent('purge-pages.mjs gets a large batch to another host', async () => {
   await using network = await startCluster(2)
-  const there = network.host(2)
-  const reader = await startReader(there)
-  await sendPages(network.host(1), 2_000).succeeded()
-
-  let round = 0
-  await eventually(async () => {
-    const discarded = agentOf(there).stdout.match(/(?<=received old event )page-\d+(?= )/g) ?? []
-    await catchUp(there, reader, `round-${round++}`)
-    const received = new Set(reader.lines)
-    expect(discarded.filter((name) => !received.has(name))).not.toEqual([])
-  })
-  expect(reader.lines).not.toContain('gap')
+  const reader = await startReader(network.host(2))
+  const program = replaced(
+    fromManual('purge-pages.mjs'),
+    "event('page-changed', page)",
+    "event('page-' + page.slice(6))",
+  )
+  await network.host(1).node(program).succeeded()
+  await eventually(() => expect(pagesOf(reader).size).toBeGreaterThanOrEqual(980))
 })
+
+it.concurrent(
+  'a Connection sends 2,000 events unchecked, and another host discards some without a gap',
+  async () => {
+    await using network = await startCluster(2)
+    const there = network.host(2)
+    const reader = await startReader(there)
+    await network
+      .host(1)
+      .node(
+        `import { concatMap, range } from 'rxjs'
+      import { connect } from 'serfx'
+      connect(({ event }) => range(2_000).pipe(concatMap((page) => event('page-' + page)))).subscribe()`,
+      )
+      .succeeded()
+
+    let round = 0
+    await eventually(async () => {
+      const discarded = agentOf(there).stdout.match(/(?<=received old event )page-\d+(?= )/g) ?? []
+      await catchUp(there, reader, `round-${round++}`)
+      const received = new Set(reader.lines)
+      expect(discarded.filter((name) => !received.has(name))).not.toEqual([])
+    })
+    expect(reader.lines).not.toContain('gap')
+  },
+)

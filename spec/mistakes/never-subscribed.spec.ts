@@ -84,6 +84,14 @@ needs('unix').it.concurrent('a command that is still connecting at the exit caus
   expect(await run(body)).toEqual({ status: 0, warned: ['event'], events: 0 })
 })
 
+it.concurrent('events that still wait for room at the exit cause one warning', async () => {
+  const body = `
+    await firstValueFrom(client.stats())
+    for (let count = 0; count < 200; count++) client.event('a').subscribe()
+    process.exit(0)`
+  expect(await run(body)).toMatchObject({ status: 0, warned: ['event'] })
+})
+
 it.concurrent('a program that subscribes to its commands gets no warning', async () => {
   const body = `
     await lastValueFrom(defer(async () => client.event('a')).pipe(mergeAll()))

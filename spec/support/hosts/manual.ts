@@ -22,6 +22,7 @@ const MARKS = {
   'host-names.mjs': 'http://api.role.serf:8080/',
   'log.mjs': '// log.mjs',
   'disk.mjs': '// disk.mjs',
+  'purge-pages.mjs': '// purge-pages.mjs',
   'gaps.mjs': '// gaps.mjs',
   'iterate.mjs': 'function iterate(',
   'drain.mjs': '.subscribe(() => process.channel',
