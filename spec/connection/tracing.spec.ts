@@ -11,6 +11,9 @@ import { until } from '../support/time/until'
 import { valueOf } from '../support/observe/values'
 
 const commands = tracingChannel<CommandTrace>('serfx:command')
+/** A client also asks for the agent's scripts when a stream begins. */
+const withoutStats = (told: string[]) => told.filter((line) => !line.includes('stats'))
+
 const record = { Event: 'user', Name: 'n', LTime: 1, Payload: Buffer.from('secret'), Coalesce: true }
 
 /**
@@ -98,11 +101,11 @@ describe.each(['Connection', 'Client'])('serfx:command of a %s', (kind) => {
     for (let event = 0; event < 3; event++) agent.emit(record)
     await settle()
     expect(brief.values).toHaveLength(2)
-    expect(trace.told).toEqual(['start stream', 'asyncEnd stream unsubscribed'])
-    expect([...trace.contexts]).toMatchObject([{ values: 2 }])
+    expect(withoutStats(trace.told)).toEqual(['start stream', 'asyncEnd stream unsubscribed'])
+    expect([...trace.contexts][0]).toMatchObject({ command: 'stream', values: 2 })
     commander.close()
     await settle()
-    expect(trace.told).toHaveLength(2)
+    expect(withoutStats(trace.told)).toHaveLength(2)
   })
 
   it('tells that what is endless completes at the own end, and the rest errors', async () => {
@@ -114,7 +117,7 @@ describe.each(['Connection', 'Client'])('serfx:command of a %s', (kind) => {
     await settle()
     commander.close()
     await settle()
-    expect(trace.told.slice(2).sort()).toEqual([
+    expect(withoutStats(trace.told).slice(2).sort()).toEqual([
       'asyncEnd members errored',
       'asyncEnd stream completed',
       'error members errored',

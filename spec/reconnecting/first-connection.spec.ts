@@ -22,6 +22,7 @@ describe('the first connection of a client', () => {
       'members',
       'stats',
       'stream',
+      'stats',
     ])
     expect(clock.now()).toBe(0)
   })
