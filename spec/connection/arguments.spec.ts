@@ -61,8 +61,9 @@ describe('a command is sent with the body that Serf expects', () => {
     ],
     [
       'members-filtered',
-      { Name: '(?:p|2)', Status: 'alive', Tags: { role: '(?:web|db)', dc: '' } },
-      (to) => to.membersFiltered({ name: 'p|2', status: 'alive', tags: { role: 'web|db', dc: '' } }),
+      { Name: '(?:p|2)', Status: 'alive', Tags: { role: '(?s:.*)(?i:web|db)(?s:.*)', dc: 'eu\\.1' } },
+      (to) =>
+        to.membersFiltered({ name: ['p', '2'], status: 'alive', tags: { role: /web|db/gi, dc: 'eu.1' } }),
     ],
     ['tags', { Tags: { a: '1' }, DeleteTags: ['b'] }, (to) => to.tags({ a: '1' }, ['b'])],
     ['tags', { Tags: {}, DeleteTags: [] }, (to) => to.tags({})],
@@ -81,7 +82,7 @@ describe('a command is sent with the body that Serf expects', () => {
         Name: 'uptime',
         Payload: Buffer.from('x'),
         FilterNodes: ['a'],
-        FilterTags: { role: 'web' },
+        FilterTags: { role: '^web$' },
         RequestAck: true,
         RelayFactor: 255,
         Timeout: 15_000_000_000n,
@@ -137,7 +138,7 @@ describe('a command is sent with the body that Serf expects', () => {
     const agent = new FakeAgent()
     agent.answers.set('members-filtered', () => ({ body: { Members: [] } }))
     using connection = new Connection(agent.options())
-    observe(connection.query('q', '', { filterTags: { role: 'e' }, until: 'everyone' }))
+    observe(connection.query('q', '', { filterTags: { role: /e/ }, until: 'everyone' }))
     expect((await agent.sent('members-filtered'))[0]?.body).toMatchObject({
       Tags: { role: '(?s:.*)(?:e)(?s:.*)' },
     })
@@ -201,11 +202,7 @@ describe('a command refuses at once', () => {
     ['tags that are numbers', () => connection.tags({ a: given(1) }), '"a" in the tags to set'],
     ['an empty key', () => connection.useKey(''), 'a key'],
     ['a level that is none', () => connection.monitor(given('')), 'the level of a monitor'],
-    [
-      'a filter that is a pattern',
-      () => connection.membersFiltered({ name: given(/a/) }),
-      'the name of a filter',
-    ],
+    ['a name that is a number', () => connection.membersFiltered({ name: given(7) }), 'the name of a filter'],
     ['tags that are text', () => connection.membersFiltered({ tags: given('') }), 'the tags of a filter'],
     ['tags that are null', () => connection.membersFiltered({ tags: given(null) }), 'the tags of a filter'],
     ['a name that is null', () => connection.membersFiltered({ name: given(null) }), 'the name of a filter'],

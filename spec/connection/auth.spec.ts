@@ -54,7 +54,7 @@ describe.each(agentKinds)('auth, on $kind', ({ start }) => {
     await valueOf(connection.auth(KEY))
 
     const progress$ = connection.queryProgress('load', undefined, {
-      filterTags: { role: '^$' },
+      filterTags: { role: /^(x)?$/ },
       timeout: 100,
     })
     expect((await valuesOf(progress$)).at(-1)).toMatchObject({ asked: ['locked'], done: true })

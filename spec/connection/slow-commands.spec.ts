@@ -106,7 +106,7 @@ describe('a command with a connection of its own', () => {
     const self = observe(client.self())
     await settle()
     expect(self.completed).toBe(true)
-    expect(agent.asked('members-filtered')).toMatchObject([{ body: { Name: 'web.1..example' } }])
+    expect(agent.asked('members-filtered')).toMatchObject([{ body: { Name: 'web\\[1\\]\\.example' } }])
     expect(agent.dials).toBe(1)
   })
 })

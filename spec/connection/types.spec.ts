@@ -84,8 +84,8 @@ describe('the types of a connection', () => {
       () => connection.query('q', 'p', { until: 'first' }),
       // @ts-expect-error Tags are text.
       () => connection.tags({ weight: 5 }),
-      // @ts-expect-error Patterns are text: RE2 is not JavaScript's.
-      () => connection.membersFiltered({ name: /web/ }),
+      // @ts-expect-error A status is no pattern.
+      () => connection.membersFiltered({ status: 'failed|left' }),
       // @ts-expect-error The options come first.
       () => connect((one: Connection) => one.members(), {}),
       // @ts-expect-error There is no such option.

@@ -107,17 +107,24 @@ describe('filterMembers', () => {
     expect(String(list.error)).toContain('use membersFiltered()')
   })
 
-  const status = 'filterMembers: a status must be one of none, alive, leaving, left, failed'
+  const status =
+    'filterMembers: the status, or each status of a list, must be one of none, alive, leaving, left, failed'
   it.each<[unknown, string]>([
     [{ role: 'web' }, 'the criteria of filterMembers: there is no "role"; valid: name, status, tags'],
     [{ status: 'dead' }, `${status}, not "dead"`],
     [{ status: ['alive', 'up'] }, `${status}, not "up"`],
     [{ status: null }, `${status}, not null`],
-    [{ name: 7 }, 'filterMembers: the name must be a string or a RegExp, not 7'],
-    [{ tags: { weight: 5 } }, 'filterMembers: the tag "weight" must be a string or a RegExp, not 5'],
-    [{ tags: ['role'] }, 'filterMembers: tags must be a plain object, not an array'],
-    [{ tags: new Map([['role', 'web']]) }, 'filterMembers: tags must be a plain object, not [object Map]'],
-    [{ tags: null }, 'filterMembers: tags must be a plain object, not null'],
+    [{ name: 7 }, 'filterMembers: the name must be a string, a list of strings or a RegExp, not 7'],
+    [
+      { tags: { weight: 5 } },
+      'filterMembers: the tag "weight" must be a string, a list of strings or a RegExp, not 5',
+    ],
+    [{ tags: ['role'] }, 'the tags of filterMembers must be a plain object, not an array'],
+    [
+      { tags: new Map([['role', 'web']]) },
+      'the tags of filterMembers must be a plain object, not [object Map]',
+    ],
+    [{ tags: null }, 'the tags of filterMembers must be a plain object, not null'],
     [
       undefined,
       'the criteria of filterMembers must be an object, not undefined: write { name, status, tags }',

@@ -14,13 +14,14 @@ describe('a bad pattern in a filter, with a client', () => {
     const status = observe(client.status$)
     const stream = observe(client.stream())
     const bad = [
-      observe(client.membersFiltered({ name: '(' })),
-      observe(client.query('q', '', { until: 'everyone', filterTags: { role: '[' } })),
-      observe(client.membersFiltered({ name: 'M\u{10fefc}ller' })), // a name in Latin-1
+      observe(client.membersFiltered({ name: /(?=a)/ })),
+      observe(client.query('q', '', { filterTags: { role: /^(?!db)/ } })),
+      observe(client.query('q', '', { until: 'everyone', filterTags: { role: /(a)\1/ } })),
+      observe(client.membersFiltered({ name: new RegExp('M\u{10fefc}ller') })), // a name in Latin-1
     ]
     const good = [
-      observe(client.membersFiltered({ tags: { role: 'w.b|x' } })),
-      observe(client.membersFiltered({ name: `(${agent.name})` })),
+      observe(client.membersFiltered({ tags: { role: /w.b|x/ } })),
+      observe(client.membersFiltered({ name: new RegExp(`(${agent.name})`) })),
     ]
     await until('all have ended', () => [...bad, ...good].every(({ ended }) => ended))
     for (const { error } of bad)
@@ -33,7 +34,7 @@ describe('a bad pattern in a filter, with a client', () => {
   it('is not blamed when the agent hung up because it died: the command is sent again', async () => {
     const { client, agent, clock } = virtualClient()
     agent.answers.set('members-filtered', ({ connection }) => (connection.end(), {}))
-    const good = observe(client.membersFiltered({ name: 'a+' }))
+    const good = observe(client.membersFiltered({ name: /a+/ }))
     await settle()
     agent.answers.set('members-filtered', () => ({ body: { Members: [] } }))
     agent.drop()
@@ -47,9 +48,9 @@ describe('a bad pattern in a filter, on one connection', () => {
     const { peer, connection } = await ready()
     const stream = observe(connection.stream())
     peer.reply(await peer.seqOf('stream'))
-    const bad = observe(connection.membersFiltered({ name: '(' }))
+    const bad = observe(connection.membersFiltered({ name: /(?=a)/ }))
     const behind = observe(connection.members())
-    const worse = observe(connection.membersFiltered({ name: '[' }))
+    const worse = observe(connection.membersFiltered({ name: /(?!a)/ }))
     await peer.sent('members-filtered', 2)
     peer.end()
     await until('all have ended', () => [stream, bad, behind, worse].every(({ error }) => error))
@@ -65,8 +66,8 @@ describe('a bad pattern in a filter, on one connection', () => {
   })
 
   it.each<[string, (connection: Connection) => Observable<unknown>]>([
-    ['a status', (connection) => connection.membersFiltered({ status: '[' })],
-    ['a tag', (connection) => connection.membersFiltered({ tags: { role: '*' } })],
+    ['a query', (connection) => connection.query('q', '', { filterTags: { role: /(?=a)/ } })],
+    ['a tag', (connection) => connection.membersFiltered({ tags: { role: /(?=a)/ } })],
     ['a raw request', (connection) => connection.request('members-filtered', { Name: '(' })],
   ])('is found also in %s', async (_, command) => {
     const { peer, connection } = await ready()
@@ -79,16 +80,16 @@ describe('a bad pattern in a filter, on one connection', () => {
 
   it('is not blamed for a reply that is too long', async () => {
     const { peer, connection } = await ready({ maxFrameBytes: 100 })
-    const filtered = observe(connection.membersFiltered({ name: '.*' }))
+    const filtered = observe(connection.membersFiltered({ name: /.*/ }))
     peer.reply(await peer.seqOf('members-filtered'), { Members: ['x'.repeat(200)] })
     await until('it has ended', () => filtered.error)
     expect(filtered.error).toMatchObject({ code: 'PROTOCOL_ERROR' })
   })
 
   it('is not blamed when the agent was working on another command, or when the pattern cannot be bad', async () => {
-    for (const name of ['(', 'node-1']) {
+    for (const name of [/(?=a)/, /node-1/, 'node-1.eu']) {
       const { peer, connection } = await ready()
-      const before = name === '(' ? observe(connection.stats()) : undefined
+      const before = String(name).includes('(') ? observe(connection.stats()) : undefined
       const filtered = observe(connection.membersFiltered({ name }))
       await peer.sent('members-filtered')
       peer.end()

@@ -1,5 +1,5 @@
 import { concatMap, from } from 'rxjs'
-import { Connection, ConnectionError } from 'serfx'
+import { Connection, ConnectionError, type MemberFilter } from 'serfx'
 import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
 import { failureOf, refusalOf } from '../support/observe/failure'
 import { opened } from '../support/agents/opened'
@@ -55,59 +55,60 @@ describe.each(agentKinds)('members, on $kind', ({ startCluster }) => {
       expect((await valueOf(connection.membersFiltered({}))).sort(byName)).toEqual(all)
     })
 
-    it.each([
+    it.each<{ filter: MemberFilter; found: string[] }>([
       { filter: { name: 'db 3, ünï' }, found: ['db 3, ünï'] },
-      { filter: { name: 'web-.' }, found: ['web-1', 'web-2'] },
+      { filter: { name: 'web-.' }, found: [] },
+      { filter: { name: /web-./ }, found: ['web-1', 'web-2'] },
       { filter: { name: 'web' }, found: [] },
-      { filter: { name: 'web-1|2' }, found: ['web-1'] },
-      { filter: { name: 'eb-1|web-2' }, found: ['web-2'] },
-      { filter: { name: '1|db.*' }, found: ['db 3, ünï'] },
+      { filter: { name: ['web-1', '2'] }, found: ['web-1'] },
+      { filter: { name: ['eb-1', 'web-2'] }, found: ['web-2'] },
+      { filter: { name: [] }, found: [] },
+      { filter: { name: /^1|DB/i }, found: ['db 3, ünï'] },
       { filter: { status: 'alive' }, found: ['db 3, ünï', 'web-1', 'web-2'] },
-      { filter: { status: 'failed|left' }, found: [] },
-      { filter: { status: '(?i)ALIVE' }, found: ['db 3, ünï', 'web-1', 'web-2'] },
+      { filter: { status: ['failed', 'left'] }, found: [] },
+      { filter: { status: ['failed', 'alive'] }, found: ['db 3, ünï', 'web-1', 'web-2'] },
+      { filter: { status: [] }, found: [] },
       { filter: { tags: { role: 'web' } }, found: ['web-1', 'web-2'] },
       { filter: { tags: { role: 'we' } }, found: [] },
-      { filter: { tags: { role: 'w|b' } }, found: [] },
-      { filter: { tags: { role: 'db|web', zone: 'b' } }, found: ['web-2'] },
-      { filter: { tags: { absent: '.*' } }, found: ['db 3, ünï', 'web-1', 'web-2'] },
-      { filter: { tags: { absent: '.+' } }, found: [] },
-      { filter: { name: 'web-.', status: 'alive', tags: { zone: 'a' } }, found: ['web-1'] },
-    ])('matches patterns whole, and all of them: $filter finds $found', async ({ filter, found }) => {
-      expect(names(await valueOf(connection.membersFiltered(filter)))).toEqual(found)
-    })
-
-    it.each([
-      { name: '(' },
-      { status: '[' },
-      { tags: { role: '(?=lookahead)' } },
-      { tags: { role: 'a**' } },
-      { tags: { role: 'a{2,1}' } },
-      { name: '[b-a]' },
-      { name: '(?z)' },
-      { name: 'a|+' },
-      { name: '\\y' },
+      { filter: { tags: { role: ['w', 'b'] } }, found: [] },
+      { filter: { tags: { role: [] } }, found: [] },
+      { filter: { tags: { role: ['db', 'web'], zone: 'b' } }, found: ['web-2'] },
+      { filter: { tags: { role: /^$/ } }, found: ['db 3, ünï'] },
+      { filter: { tags: { absent: /.*/ } }, found: ['db 3, ünï', 'web-1', 'web-2'] },
+      { filter: { tags: { absent: /.+/ } }, found: [] },
+      { filter: { name: /web-./, status: 'alive', tags: { zone: 'a' } }, found: ['web-1'] },
     ])(
-      'errors for the invalid pattern in %j, after which the agent closes the connection',
-      async (filter) => {
-        using other = await opened(cluster[0])
-
-        const [refusal, lost] = await Promise.all([
-          refusalOf(cluster[0], other.membersFiltered(filter)),
-          failureOf(other.stats()),
-        ])
-
-        expect(refusal).toMatchObject({
-          code: 'INVALID_FILTER',
-          command: 'members-filtered',
-          body: undefined,
-        })
-        expect(refusal.message).toContain('RE2')
-        expect(lost).toBeInstanceOf(ConnectionError)
-        expect(lost).toMatchObject({ code: 'CONNECTION_LOST', address: `127.0.0.1:${cluster[0].port}` })
-        expect(await valueOf(other.closed$)).toMatchObject({ code: 'CONNECTION_LOST' })
-        expect(await valueOf(connection.members())).toHaveLength(3)
+      'selects by values, lists and patterns, all at once: $filter finds $found',
+      async ({ filter, found }) => {
+        expect(names(await valueOf(connection.membersFiltered(filter)))).toEqual(found)
       },
     )
+
+    it.each([
+      { name: /(?<!a)b/ },
+      { name: /(a)\1/ },
+      { name: /\cA/ },
+      { name: /[^]/ },
+      { tags: { role: /(?=lookahead)/ } },
+    ])('errors for the RegExp in %p, after which the agent closes the connection', async (filter) => {
+      using other = await opened(cluster[0])
+
+      const [refusal, lost] = await Promise.all([
+        refusalOf(cluster[0], other.membersFiltered(filter)),
+        failureOf(other.stats()),
+      ])
+
+      expect(refusal).toMatchObject({
+        code: 'INVALID_FILTER',
+        command: 'members-filtered',
+        body: undefined,
+      })
+      expect(refusal.message).toContain('RE2')
+      expect(lost).toBeInstanceOf(ConnectionError)
+      expect(lost).toMatchObject({ code: 'CONNECTION_LOST', address: `127.0.0.1:${cluster[0].port}` })
+      expect(await valueOf(other.closed$)).toMatchObject({ code: 'CONNECTION_LOST' })
+      expect(await valueOf(connection.members())).toHaveLength(3)
+    })
   })
 })
 

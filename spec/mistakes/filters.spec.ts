@@ -1,4 +1,4 @@
-import { createClient, type EventFilter, filterMembers, ofQuery, ofUser } from 'serfx'
+import { createClient, type EventFilter, filterMembers, ofQuery, ofUser, type Selector } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
@@ -45,28 +45,53 @@ it('a name with a * matches itself', async () => {
   expect(warnings.messages).toContainEqual(expect.stringContaining('onUserEvent compares names exactly'))
 })
 
-it('a pattern of filterTags that begins with * is refused', () => {
-  expect(() => client.queryProgress('load', '', { filterTags: { role: '*' } })).toThrow('write .*')
+describe.each<[string, (tags: Record<string, Selector>) => unknown]>([
+  ['membersFiltered', (tags) => client.membersFiltered({ tags })],
+  ['query', (filterTags) => client.query('load', '', { filterTags })],
+  ['gather', (filterTags) => client.gather('load', '', { filterTags })],
+  ['queryProgress', (filterTags) => client.queryProgress('load', '', { filterTags })],
+])('%s', (_, select) => {
+  it.each<[unknown, string]>([
+    [undefined, 'is undefined. To select any value, leave the tag out'],
+    ['', 'is empty. Leave it out'],
+    [['web', ''], 'must not be empty'],
+    [['web', undefined], 'must be a string'],
+    [8080, 'must be a string, a list of strings or a RegExp, not 8080'],
+    [new RegExp('web', 'v'), 'has the flag v or y'],
+    [/web/y, 'has the flag v or y'],
+  ])('refuses the tag %p', (role, advice) => {
+    const run = () => select({ role: role as Selector })
+    expect(run).toThrow(TypeError)
+    expect(run).toThrow(advice)
+  })
+
+  it.each(['^web$', 'web|db', '*', 'web-*', 'web.+', 'webs?', '\\d', '[ab]', 'a{2}', 'Debian 12 (bookworm)'])(
+    'refuses the string %j, which looks like a pattern, but takes it in a list',
+    (role) => {
+      expect(() => select({ role })).toThrow(/For a pattern, write a RegExp.* write a list/)
+      expect(() => select({ role: [role] })).not.toThrow()
+    },
+  )
+
+  it.each(['db-.', '1.4.0+7', 'c++', 'a b/c:d,e=f'])('takes the string %j for a value', (role) => {
+    expect(() => select({ role })).not.toThrow()
+  })
 })
 
-it.each(['dead', 'Failed', 'failed,left', 'failed ', 'dead|down', 'Fail.*'])(
-  'the status %j is refused',
+it('filterMembers refuses a tag that is undefined, but no string', () => {
+  expect(() => filterMembers({ tags: { role: undefined as never } })).toThrow('is undefined')
+  for (const role of ['', '^web$', ['', 'web']]) expect(() => filterMembers({ tags: { role } })).not.toThrow()
+})
+
+it.each(['', 'web-.*'])('membersFiltered refuses the name %j', (name) => {
+  expect(() => client.membersFiltered({ name })).toThrow(TypeError)
+})
+
+it.each(['', 'dead', 'Failed', 'failed,left', 'failed ', 'failed|left', '.*', /alive/])(
+  'the status %p is refused',
   (status) => {
-    expect(() => client.membersFiltered({ status })).toThrow(
-      /no member can have: write one of .*alive.*failed/,
+    expect(() => client.membersFiltered({ status: status as never })).toThrow(
+      /of a list, must be one of .*alive.*failed/,
     )
   },
 )
-
-it.each(['', 'failed|dead', '.*', '(?i)ALIVE', '[[:alpha:]]+', '\\pL+', 'le(ft|aving)'])(
-  'the status %j can match, and is accepted',
-  (status) => expect(() => client.membersFiltered({ status })).not.toThrow(),
-)
-
-it('a pattern that is written as for a shell causes a warning', () => {
-  using warnings = recordWarnings()
-  client.membersFiltered({ name: 'web-.*', tags: { port: '\\d*' } })
-  expect(warnings.messages).toEqual([])
-  client.membersFiltered({ name: 'web-*' })
-  expect(warnings.messages).toEqual([expect.stringContaining('write web.*, not web*')])
-})

@@ -102,6 +102,20 @@ it('ask and self compare the whole name, where a pattern would match another in 
   expect(await failureOf(client.ask(unknown, 'who'))).toMatchObject({ code: 'NO_MEMBER' })
 })
 
+// The bytes of `büro` in UTF-8, and then those of `Müller` in Latin-1. A pattern sees the first `ü` as one character.
+needs('unix').it.each(agentKinds)(
+  'self and ask find a name that mixes UTF-8 with other bytes, on $kind',
+  async ({ start }) => {
+    const name = 'b\u{10fec3}\u{10febc}ro-M\u{10fefc}ller'
+    const agent = await start({ name })
+    using client = createClient({ port: agent.port })
+    observe(client.stream('query:who').pipe(respond(() => 'me')))
+    expect(await valueOf(client.self())).toMatchObject({ name })
+    expect(await valueOf(client.ask(name, 'who'))).toMatchObject({ from: name, text: 'me' })
+    await stopAll(agent)
+  },
+)
+
 it('ask ends with the response, and the client can be closed then', async () => {
   await using agent = await TestAgent.start({ name: 'one' })
   agent.onQuery('who', () => 'me')

@@ -127,7 +127,7 @@ describe('gather', () => {
     expect(queries()).toEqual([])
     const result = await valueOf(client.gather('load', '', { ...web, timeout: 20, relayFactor: 2 }))
     expect(result).toEqual({ ...empty, missing: [cloudName(1)], notAlive: [cloudName(0)] })
-    expect(queries()).toMatchObject([{ body: { FilterTags: web.filterTags, RelayFactor: 2 } }])
+    expect(queries()).toMatchObject([{ body: { FilterTags: { role: '^web$' }, RelayFactor: 2 } }])
   })
 
   it("goes on for longer than the client's timeout", async () => {

@@ -1,5 +1,6 @@
+import { inspect } from 'node:util'
 import { catchError, EMPTY, mergeMap, type Observable, take, tap } from 'rxjs'
-import { Connection, type QueryEvent } from 'serfx'
+import { Connection, type QueryEvent, type QueryOptions } from 'serfx'
 import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
 import { oddNames } from '../support/agents/odd-names'
 import { listening, observe } from '../support/observe/recording'
@@ -142,18 +143,19 @@ describe.each(agentKinds)('query, on $kind', ({ startCluster }) => {
   })
 
   describe('filters', () => {
-    it.each([
+    it.each<{ filter: QueryOptions; expected: string[] }>([
       { filter: { filterNodes: ['db-3', 'web-1', 'nobody'] }, expected: ['db-3', 'web-1'] },
-      { filter: { filterTags: { role: 'e' } }, expected: ['web-1', 'web-2'] },
-      { filter: { filterTags: { role: '^(db|b)$' } }, expected: ['db-3'] },
-      { filter: { filterTags: { zone: '^$' } }, expected: ['db-3'] },
-      { filter: { filterTags: { role: 'web', zone: 'b|c' } }, expected: ['web-2'] },
-      { filter: { filterNodes: ['web-1', 'db-3'], filterTags: { role: 'w' } }, expected: ['web-1'] },
-      { filter: { filterNodes: [], filterTags: { role: 'w' } }, expected: [] },
+      { filter: { filterTags: { role: 'e' } }, expected: [] },
+      { filter: { filterTags: { role: /e/ } }, expected: ['web-1', 'web-2'] },
+      { filter: { filterTags: { role: /^(db|b)$/ } }, expected: ['db-3'] },
+      { filter: { filterTags: { zone: /^$/ } }, expected: ['db-3'] },
+      { filter: { filterTags: { role: 'web', zone: ['b', 'c'] } }, expected: ['web-2'] },
+      { filter: { filterNodes: ['web-1', 'db-3'], filterTags: { role: /w/ } }, expected: ['web-1'] },
+      { filter: { filterNodes: [], filterTags: { role: /w/ } }, expected: [] },
       { filter: { filterTags: {} }, expected: everybody },
     ])('$filter.filterNodes and $filter.filterTags ask $expected', async ({ filter, expected }) => {
       // A query may reach a node late, when the next one is under way.
-      const mark = JSON.stringify(filter)
+      const mark = inspect(filter)
       const query$ = connection.query('who', mark, { ...everyone, ...filter })
       expect(namesOf(await allAnswersOf(expected.length, query$))).toEqual(expected)
       const asked = cluster.filter((_, index) => residents[index]?.asked.some(({ text }) => text === mark))
@@ -175,14 +177,16 @@ describe.each(agentKinds)('query, on $kind', ({ startCluster }) => {
       expect(await valuesOf(query$)).toEqual([])
     })
 
-    it('with an invalid pattern ask nobody. With everyone it is an error, and ends the connection', async () => {
-      const filterTags = { role: '(' }
-      expect(await valuesOf(connection.query('who', '', { filterTags, timeout: 200 }))).toEqual([])
-      using other = await opened(cluster[0])
-      const refusal = await refusalOf(cluster[0], other.query('who', '', { ...everyone, filterTags }))
-      expect(refusal).toMatchObject({ code: 'INVALID_FILTER' })
-      expect(other.closed).toBe(true)
-    })
+    it.each(['deadline', 'everyone'] as const)(
+      'with a RegExp that Serf refuses fail, and end the connection: %s',
+      async (until) => {
+        const filterTags = { role: /^(?!db)/ }
+        using other = await opened(cluster[0])
+        const refusal = await refusalOf(cluster[0], other.query('who', '', { until, filterTags }))
+        expect(refusal).toMatchObject({ code: 'INVALID_FILTER' })
+        expect(other.closed).toBe(true)
+      },
+    )
   })
 
   it.each(oddNames)('can have the name %j', async (name) => {

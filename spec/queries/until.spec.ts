@@ -62,7 +62,7 @@ describe('a query until', () => {
 
   it('everyone with a tag has responded asks the agent for them by pattern', () => {
     const agent = new QueryRunner(members)
-    observe(agent.query('q', undefined, { until: 'everyone', filterTags: { role: 'e' } }))
+    observe(agent.query('q', undefined, { until: 'everyone', filterTags: { role: /e/ } }))
     expect(agent.asked[0]).toBe('members-filtered {"Tags":{"role":"(?s:.*)(?:e)(?s:.*)"}}')
   })
 })

@@ -66,7 +66,7 @@ describe('the members of a TestAgent', () => {
     expect(await announced('member-reap')).toEqual([{ name: 'old', status: 'left', tags: {} }])
     expect(statusOf(agent)).toEqual(['self alive', 'db left', 'node-2 alive', 'new failed'])
     expect(agent.members).toEqual(await valueOf(connection.members()))
-    const gone = await valueOf(connection.membersFiltered({ status: 'left|failed' }))
+    const gone = await valueOf(connection.membersFiltered({ status: ['left', 'failed'] }))
     expect(gone.map(({ name }) => name)).toEqual(['db', 'new'])
   })
 

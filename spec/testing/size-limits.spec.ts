@@ -68,7 +68,7 @@ describe.each(agentKinds)('the size limits of a $kind', ({ kind, startCluster })
       expect(await roomInQuery({})).toBe(whole)
       expect(await roomInQuery({ timeout: 5_000, requestAck: true, relayFactor: 200 })).toBe(whole - 5)
       expect(await roomInQuery({ filterNodes: [AWS, GOOGLE, 'db-1'] })).toBe(whole - 138)
-      expect(await roomInQuery({ filterTags: { role: 'web', host: AWS } })).toBe(whole - 86)
+      expect(await roomInQuery({ filterTags: { role: 'web', host: AWS } })).toBe(whole - 93)
     })
 
     it('leave room in a response for what the name of the node and the relay do not need', async () => {
