@@ -1,5 +1,8 @@
+import { type Observable, of } from 'rxjs'
 import { createClient, type EventFilter, filterMembers, ofQuery, ofUser, type Selector } from 'serfx'
 import { TestAgent } from 'serfx/testing'
+import { memberOf } from '../support/agents/member-of'
+import { queryEvent, userEvent } from '../support/observe/sample-events'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { recordWarnings } from '../support/observe/warnings'
@@ -29,6 +32,20 @@ it.each<[EventFilter | EventFilter[], string]>([
 ])('the filter %j is refused, because an agent would take it for every name', (filter, advice) => {
   expect(() => client.stream(filter)).toThrow(TypeError)
   expect(() => client.stream(filter)).toThrow(advice)
+})
+
+const no = (() => Promise.resolve(false)) as never
+
+it.each<[string, Observable<unknown>]>([
+  ['filterMembers', of(new Map([['web', memberOf('web')]])).pipe(filterMembers(no))],
+  ['ofUser', of(userEvent('wipe')).pipe(ofUser(no))],
+  ['ofQuery', of(queryEvent('wipe')).pipe(ofQuery(no))],
+])('an async function for %s is an error, and lets nothing pass', (name, selected$) => {
+  const { values, error } = observe(selected$)
+  expect([values, String(error)]).toEqual([
+    [],
+    expect.stringContaining(`TypeError: the function of ${name} must not be async`),
+  ])
 })
 
 it('a name with a * matches itself', async () => {
