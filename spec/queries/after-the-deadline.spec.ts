@@ -2,11 +2,13 @@
 // them counts the deadline from its arrival (serf/serf.go, `handleQuery`).
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Connection } from 'serfx'
+import { type Connection, respond } from 'serfx'
+import { agentKinds, stopAll } from '../support/agents/agents'
 import { clusterOf } from '../support/agents/cluster'
 import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { failureOf } from '../support/observe/failure'
+import { listening } from '../support/observe/recording'
 import { valueOf, valuesOf } from '../support/observe/values'
 import { runFolder } from '../support/run/run-folder'
 import { until } from '../support/time/until'
@@ -17,7 +19,7 @@ const timeout = 300
 function recordingScripts() {
   const cwd = mkdtempSync(join(runFolder(), 'late-queries-'))
   writeFileSync(join(cwd, 'ran'), '')
-  const scripts = ['query', 'gather', 'by-name', 'ask', 'last'].map(
+  const scripts = ['query', 'gather', 'progress', 'everyone', 'by-name', 'ask', 'last'].map(
     (name) => `query:${name}=echo ${name}>>ran`,
   )
   return {
@@ -29,9 +31,11 @@ function recordingScripts() {
 const joined = (...agents: SerfAgent[]) => clusterOf(agents.map((agent) => Promise.resolve(agent)))
 
 /** Asks in every way, waits for the deadlines, and returns the error of `ask`. */
-async function askEveryWay({ query, gather, ask }: Connection) {
+async function askEveryWay({ query, gather, queryProgress, ask }: Connection) {
   await valuesOf(query('query', '', { timeout }))
   await valueOf(gather('gather', '', { timeout }))
+  await valuesOf(queryProgress('progress', '', { timeout }))
+  await valuesOf(query('everyone', '', { timeout, until: 'everyone' }))
   await valueOf(gather('by-name', '', { timeout, filterNodes: ['first', 'second'] }))
   return failureOf(ask('second', 'ask', '', { timeout }))
 }
@@ -46,7 +50,7 @@ async function lateQueries({ query }: Connection, ran: () => string[]): Promise<
     .sort()
 }
 
-describe('the queries of an agent without a peer, except for ask and gather with filterNodes,', () => {
+describe('of the queries of an agent without a peer, only plain ones', () => {
   it.concurrent('run on a node that joins after their deadline', async () => {
     const { options, ran } = recordingScripts()
     await using first = await SerfAgent.start({ name: 'first', profile: 'lan' })
@@ -55,7 +59,7 @@ describe('the queries of an agent without a peer, except for ask and gather with
 
     await using second = await SerfAgent.start({ ...options, profile: 'lan' })
     await joined(second, first)
-    expect(await lateQueries(asker, ran)).toEqual(['gather', 'query'])
+    expect(await lateQueries(asker, ran)).toEqual(['query'])
   })
 
   it.concurrent(
@@ -77,8 +81,22 @@ describe('the queries of an agent without a peer, except for ask and gather with
 
       await using restarted = await second.restarted()
       await joined(restarted, first)
-      expect(await lateQueries(asker, ran)).toEqual(['gather', 'query'])
+      expect(await lateQueries(asker, ran)).toEqual(['query'])
     },
     120_000,
   )
 })
+
+it.each(agentKinds)(
+  'a single node is asked without its name if that does not fit, on $kind',
+  async ({ start }) => {
+    const name = 'n'.repeat(100)
+    const agent = await start({ name })
+    using connection = await opened(agent)
+    using _answering = await listening(connection, connection.stream('query').pipe(respond(() => 'ok')))
+    const payload = 'x'.repeat(760)
+    expect(await failureOf(connection.ask(name, 'big', payload))).toMatchObject({ reason: 'TOO_LARGE' })
+    expect((await valueOf(connection.gather('big', payload))).values.get(name)?.text).toBe('ok')
+    await stopAll(agent)
+  },
+)
