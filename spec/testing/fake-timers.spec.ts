@@ -5,6 +5,7 @@ import { createClient, respond, type Client } from 'serfx'
 import type * as Testing from 'serfx/testing'
 import { TestAgent } from 'serfx/testing'
 import { failureOf } from '../support/observe/failure'
+import { recordWarnings } from '../support/observe/warnings'
 import { observe } from '../support/observe/recording'
 import { requestBytes, WireConnection } from '../support/wire/wire-connection'
 
@@ -68,13 +69,15 @@ describe.each(['before', 'after'])("jest's fake timers, installed %s the agent s
       expect(service.error).toBeUndefined()
     })
 
-    it('make respond time out with advanceTimersByTime', async () => {
-      const service = lastValueFrom(answerWithUptime())
+    it('make respond warn of a timeout with advanceTimersByTime', async () => {
+      using warnings = recordWarnings()
+      using service = observe(answerWithUptime())
       await agent.streaming('query:uptime')
       await expect(agent.query('uptime')).resolves.toMatchObject({ text: '0' })
       jest.advanceTimersByTime(60_000)
-      await expect(service).rejects.toHaveProperty('code', 'TIMEOUT')
-      await expect(service).rejects.toThrow(/^respond: /)
+      await expect(agent.query('uptime')).resolves.toMatchObject({ text: '60000' })
+      expect(warnings.messages).toEqual([expect.stringContaining('respond: no reply')])
+      expect(service.ended).toBe(false)
     })
   })
 })
