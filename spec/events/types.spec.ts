@@ -79,11 +79,8 @@ describe('the types of events', () => {
       queries$.pipe(respond(async (event) => Promise.resolve(event.text)))
       queries$.pipe(respond(async () => {}))
       queries$.pipe(respond(() => of('FOO')))
-      queries$.pipe(
-        respond(function* () {
-          yield 'FOO'
-        }),
-      )
+      // @ts-expect-error A list is no answer.
+      queries$.pipe(respond(() => ['FOO']))
       queries$.pipe(respond((event) => (event.text === '' ? undefined : event.payload)))
       // A logger returns what it likes, also a promise.
       queries$.pipe(respond(() => 'FOO', { onError: async () => Promise.resolve(7) }))

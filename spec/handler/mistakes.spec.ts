@@ -29,7 +29,6 @@ it.concurrent.each([
 
 it.concurrent.each([
   ["console.log('ok')", 'ok\n'],
-  ["events$.pipe(respond(() => ['first', 'second'])).subscribe()", 'first'],
   ["events$.subscribe((query) => query.respond('ok').subscribe())", 'ok'],
   ["events$.subscribe((query) => [query.respond('no'), query.respond('yes')][1].subscribe())", 'yes'],
   ["events$.pipe(ofQuery('deploy', 'a*'), respond(() => 'ok')).subscribe()", 'ok'],

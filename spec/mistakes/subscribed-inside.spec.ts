@@ -1,3 +1,5 @@
+import { mkdtempSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
 import { firstValueFrom, mergeMap, NEVER, of } from 'rxjs'
 import { connect, type Connection, ConnectionError, createClient, respond } from 'serfx'
@@ -5,6 +7,8 @@ import { events } from 'serfx/handler'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { observe, type Recording } from '../support/observe/recording'
 import { valueOf, valuesOf } from '../support/observe/values'
+import { packedFolder } from '../support/run/packed'
+import { runScript } from '../support/run/run-script'
 import { until } from '../support/time/until'
 
 const ADVICE = 'If it subscribes to a command, return that command instead'
@@ -15,12 +19,15 @@ const interop = (source$: unknown) => ({ '@@observable': () => source$ })
 const otherMistake$ = of(1).pipe(mergeMap(() => 7 as never))
 
 const ACCEPTED: [string, () => unknown][] = [
-  ['a Set', () => new Set(['foo'])],
-  ['an iterator', () => ['foo'].values()],
   ["a stream of Node's", () => Readable.from(['foo'])],
   ['a ReadableStream', () => Readable.toWeb(Readable.from(['foo']))],
-  ['an object like an array', () => Object.create({ length: 1, 0: 'foo' }) as unknown],
   ["an object with '@@observable'", () => Object.create(interop(of('foo'))) as unknown],
+]
+/** `respond` refuses these, because it would send only their first value. */
+const ITERABLES: [string, () => unknown][] = [
+  ['a Set', () => new Set(['foo'])],
+  ['an iterator', () => ['foo'].values()],
+  ['an object like an array', () => Object.create({ length: 1, 0: 'foo' }) as unknown],
 ]
 const FAILING: [string, () => unknown][] = [
   ['an Observable', () => otherMistake$],
@@ -52,7 +59,7 @@ describe('the function of connect', () => {
     expect(given?.closed).toBe(true)
   })
 
-  it.each(ACCEPTED)('may return %s', async (_, result) => {
+  it.each([...ACCEPTED, ...ITERABLES])('may return %s', async (_, result) => {
     expect(await valuesOf(connectWith(result))).toEqual(['foo'])
   })
 
@@ -98,13 +105,17 @@ describe('the function of respond', () => {
     return stdout.read()
   }
 
-  it.each<[string, () => unknown]>([
-    ['a Subscription', () => NEVER.subscribe()],
-    ['[object Date]', () => new Date()],
-  ])('fails with what to return if it returns %s', async (named, result) => {
+  it.each<[string, () => unknown, string]>([
+    ['a Subscription', () => NEVER.subscribe(), ADVICE],
+    [
+      '[object Date]',
+      () => new Date(),
+      'Write JSON.stringify(value), or Readable.from(generator()) for all values of a generator',
+    ],
+  ])('fails with what to return if it returns %s', async (named, result, advice) => {
     await expect(answerOf(result)).rejects.toStrictEqual(
       new TypeError(
-        `the function of respond must return a string, a Uint8Array, a promise or an Observable, not ${named}. ${ADVICE}`,
+        `the function of respond must return a string, a Uint8Array, a promise or an Observable, not ${named}. ${advice}`,
       ),
     )
   })
@@ -121,6 +132,21 @@ describe('the function of respond', () => {
 
   it.each(FAILING)('keeps the error of %s that it returns', async (_, result) => {
     await expect(answerOf(result)).rejects.toThrow("You provided '7'")
+  })
+
+  it('may return an Observable of another library that only has Symbol.observable', async () => {
+    // In a process of its own, because RxJS reads that symbol when it is loaded.
+    const file = join(mkdtempSync(join(packedFolder(), 'interop-')), 'script.mjs')
+    writeFileSync(
+      file,
+      `Symbol.observable = Symbol('observable')
+      const { events$, respond } = await import('serfx/handler')
+      class Foreign { [Symbol.observable]() { return { subscribe: (observer) => (observer.next('foo'), { unsubscribe() {} }) } } }
+      events$.pipe(respond(() => new Foreign())).subscribe()`,
+    )
+    const env = { SERF_EVENT: 'query', SERF_QUERY_NAME: 'count' }
+    const { status, stdout } = await runScript(file, { env })
+    expect([status, String(stdout)]).toEqual([0, 'foo'])
   })
 
   it("may return an object with '@@observable' after Symbol.observable has been defined", async () => {

@@ -1,20 +1,11 @@
 import { PassThrough } from 'node:stream'
-import {
-  EMPTY,
-  lastValueFrom,
-  map,
-  Observable,
-  type Observer,
-  of,
-  throwError,
-  timer,
-  type ObservableInput,
-} from 'rxjs'
+import { EMPTY, lastValueFrom, map, Observable, type Observer, of, throwError, timer } from 'rxjs'
 import {
   ConnectionError,
   type MemberEvent,
   ofQuery,
   type Payload,
+  type Projected,
   type QueryEvent,
   respond,
   type RespondOptions,
@@ -36,7 +27,7 @@ const second = new RpcError(
 )
 
 /** An Observable of another copy of rxjs, or of another library. */
-function foreign(value: string): ObservableInput<string> {
+function foreign(value: string): Observable<string> {
   return {
     subscribe: (observer: Observer<string>) => of(value).subscribe(observer),
   } as unknown as Observable<string>
@@ -81,16 +72,14 @@ async function* generated(value: Payload) {
 
 describe('respond', () => {
   const bytes = Uint8Array.of(0, 255)
-  it.each<[string, Payload | ObservableInput<Payload>, Payload]>([
+  it.each<[string, Projected, Payload]>([
     ['a string as a whole', 'FOO', 'FOO'],
     ['an empty string', '', ''],
     ['bytes as a whole', bytes, bytes],
     ['a promise', Promise.resolve('FOO'), 'FOO'],
     ['the first value of an Observable that never ends', new Observable((to) => to.next('FOO')), 'FOO'],
-    ['the first entry of an array', ['FOO'], 'FOO'],
     ['an Observable of another library', foreign('FOO'), 'FOO'],
     ['the bytes of a stream', new Blob(['FOO']).stream(), Buffer.from('FOO')],
-    ['the first value of a generator', generated(bytes), bytes],
   ])('sends %s', async (_, given, expected) => {
     using warnings = recordWarnings()
     expect(await answer(() => given)).toEqual({ sent: [expected], passed: 1 })
@@ -119,6 +108,21 @@ describe('respond', () => {
     await expect(lastValueFrom(answered$)).rejects.toThrow(`must be a string or a Uint8Array, not ${named}`)
   })
 
+  it.each<[string, () => unknown]>([
+    ['a list', () => ['api', 'cron']],
+    ['a list of one', () => ['api']],
+    ['a Set', () => new Set(['api'])],
+    ['an iterator', () => ['api'].values()],
+    ['an async generator', () => generated('api')],
+    ['an object like an array', () => Object.create({ length: 1, 0: 'api' }) as unknown],
+  ])('refuses %s, instead of sending its first value', async (_, project) => {
+    const { sent, error } = await answer(project as () => string)
+    expect([sent, String(error)]).toEqual([
+      [],
+      expect.stringMatching(/^TypeError: .*JSON\.stringify.*Readable\.from/),
+    ])
+  })
+
   it('refuses anything but a function, and options that do not exist, at the call', () => {
     expect(() => respond('FOO' as never)).toThrow(
       new TypeError('respond: project must be a function, not "FOO"'),
@@ -128,7 +132,7 @@ describe('respond', () => {
     )
   })
 
-  it.each<[string, () => Payload | ObservableInput<Payload>]>([
+  it.each<[string, () => Projected]>([
     ['throws', throwing(broken)],
     ['rejects', () => Promise.reject(broken)],
     ['gives what cannot be sent', () => 'FOO'],

@@ -31,7 +31,7 @@ it.each<[string, () => unknown, string | undefined]>([
   ['a character in two pieces', () => Readable.from([Buffer.of(0xc3), Buffer.of(0xbc)]), 'ü'],
   ['a promise of a stream', () => Promise.resolve(Readable.from(['a', '', 'b'])), 'ab'],
   ['a ReadableStream', () => Readable.toWeb(Readable.from(['a', 'b'])), 'ab'],
-  ['an empty stream', () => Readable.from([]), undefined],
+  ['an empty stream', () => Readable.from([]), ''],
   ['a stream that fails', () => new PassThrough().destroy(new Error('broken')), 'broken'],
 ])('respond reads a stream to its end: %s', async (_, project, expected) => {
   using warnings = recordWarnings()
@@ -50,8 +50,8 @@ async function* asyncLetters() {
 it.each([
   ['a generator', letters],
   ['an async generator', asyncLetters],
-])('respond sends the first value of %s, and all with Readable.from', async (_, generator) => {
-  expect(await answerOf(generator)).toBe('a')
+])('respond refuses %s, and sends all its values with Readable.from', async (_, generator) => {
+  expect(await answerOf(generator)).toContain('Readable.from(generator())')
   expect(await answerOf(() => Readable.from(generator()))).toBe('ab')
 })
 

@@ -1,5 +1,5 @@
 import type * as Rxjs from 'rxjs'
-import { filter, firstValueFrom, lastValueFrom, map } from 'rxjs'
+import { filter, firstValueFrom, map } from 'rxjs'
 import type * as Serfx from 'serfx'
 import { createClient, respond, type Client } from 'serfx'
 import type * as Testing from 'serfx/testing'
