@@ -1,5 +1,7 @@
-import { connect, Connection } from 'serfx'
+import { inspect } from 'node:util'
+import { connect, Connection, createClient } from 'serfx'
 import { resolveOptions } from '../../lib/connection/connection-options'
+import { thrown } from '../support/observe/thrown'
 
 const given = (value: unknown) => value as never
 const MIB = 1024 * 1024
@@ -104,3 +106,25 @@ describe('options', () => {
     }
   })
 })
+
+describe.each(['9f86d081884c7d65', 'Zm9vYmFy/2RlZmdoaWo=', 'winter@Harbour77'])(
+  'the key %s in a URL',
+  (key) => {
+    const urls = [`tcp://:${key}@db-1:7373`, `me:${key}@db-1:7373`, `tcp://db-1:7373/?auth=${key}`]
+
+    it.each<[string, (url: string) => unknown]>([
+      ['as the options', (url) => createClient(url as never)],
+      ['as the options of connect', (url) => connect(url as never)],
+      ['as host', (host) => createClient({ host })],
+      ['among the addresses', (url) => createClient({ addresses: [url] })],
+      ['in SERF_RPC_ADDR', (url) => resolveOptions({}, { SERF_RPC_ADDR: url })],
+      ['as port', (url) => createClient({ port: url.replace('me:', 'tcp://me:') as never })],
+    ])('is not in the refusal %s', (_, use) => {
+      for (const url of urls) {
+        const error = thrown(() => use(url))
+        expect(error).toBeInstanceOf(TypeError)
+        for (const part of key.split(/[/@]/)) expect(inspect(error)).not.toContain(part)
+      }
+    })
+  },
+)
