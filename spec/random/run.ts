@@ -20,11 +20,16 @@ interface Failure {
 /** What the process has reported since the last sequence ended. */
 const unexpected: Failure[] = []
 
+/** A promise decides whether a sequence may cause these. */
+const CHECKED_WARNINGS = /^SerfxWarning: (the agent has a script for|an answer may not have been sent)/
+
 function watchProcess(): void {
+  process.removeAllListeners('warning') // Node would print each.
   for (const event of ['uncaughtException', 'unhandledRejection', 'warning'])
-    process.on(event, (error: unknown) =>
-      unexpected.push({ text: `${event}: ${inspect(error)}`, isCrash: event !== 'warning' }),
-    )
+    process.on(event, (error: unknown) => {
+      if (event === 'warning' && CHECKED_WARNINGS.test(String(error))) return
+      unexpected.push({ text: `${event}: ${inspect(error)}`, isCrash: event !== 'warning' })
+    })
 }
 
 /** Returns what has gone wrong in the plan, if anything. A crash takes precedence. */

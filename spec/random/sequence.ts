@@ -50,6 +50,8 @@ export class Sequence {
 
   async play(): Promise<void> {
     const { world } = this
+    const onWarning = ({ message }: Error): number => world.warnings.push(message)
+    process.on('warning', onWarning)
     world.client.draining$.subscribe(() => {
       world.markEnding()
       this.check(({ onDraining }) => onDraining?.(world))
@@ -66,6 +68,7 @@ export class Sequence {
     }
     await this.rest(world.plan.steps.length)
     await this.end()
+    process.off('warning', onWarning)
   }
 
   private async pause(length: number): Promise<void> {

@@ -7,13 +7,18 @@ export const SCRIPTS = [[], [], ['user:deploy'], ['member-failed:'], ['query:'],
 /** The deadline of the queries that the client sends, in ms. */
 export const QUERY_TIME = 200
 
-/** A `TestAgent` that can also freeze, and report scripts. Its node is `self`, and its peers are `m0` to `m2`. */
+/** A `TestAgent` that can also freeze, and report scripts and a queue. Its node is `self`, and its peers are `m0` to `m2`. */
 export class SimulatedAgent {
   /** A time of the clock. */
   frozenUntil = 0
   scripts: readonly string[] = []
   /** Whether a connection may still wait for a reply that never comes. */
   wasSilenced = false
+  /** Whether its queue has been full at some time, and at every `stats`. */
+  wasFull = false
+  wasAlwaysFull = true
+  /** How many events wait for gossip. */
+  eventQueue = 0
 
   private constructor(readonly test: TestAgent) {
     test.requests$.subscribe((request) => this.beforeRequest(request))
@@ -67,6 +72,9 @@ export class SimulatedAgent {
     if (now() < this.frozenUntil) fault.delay(this.frozenUntil - now())
     if (command !== 'stats') return
     const event_handlers = Object.fromEntries(this.scripts.map((key) => [key, 'handler.sh']))
-    fault.reply({ error: '', body: { agent: { name: 'self' }, tags: this.tags, event_handlers } })
+    const serf = { members: '4', failed: '0', left: '0', event_queue: String(this.eventQueue) }
+    this.wasFull ||= this.eventQueue >= 250
+    this.wasAlwaysFull &&= this.eventQueue >= 250
+    fault.reply({ error: '', body: { agent: { name: 'self' }, serf, tags: this.tags, event_handlers } })
   }
 }

@@ -58,6 +58,10 @@ export class World {
   /** A new object after each recovery, and `undefined` from the next fault on. */
   calm: object | undefined = {}
   hasHadFault = false
+  /** Whether the client has sent more events than the manual allows, so that events may wait for `stats`. */
+  hasHadBurst = false
+  /** The warnings of the process. It prints that of a script only once, so a sequence cannot expect one. */
+  readonly warnings: string[] = []
   /** When the client has begun to end. */
   endingAt: number | undefined
   closedAt: number | undefined

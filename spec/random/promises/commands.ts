@@ -1,5 +1,5 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { type QueryResponse, SerfError } from 'serfx'
+import { type Member, type QueryResponse, SerfError } from 'serfx'
 import { LONGEST_EXTENSION } from '../blocks'
 import { QUERY_TIME } from '../simulated-agent'
 import type { Use } from '../use'
@@ -9,7 +9,7 @@ import { delayBehindKeepTags } from './allowances'
 import { type ManualPromise, onEitherEnd } from './promise'
 
 /** These say something about the cluster, and need no fault. */
-const VERDICTS = ['NO_MEMBER', 'NOT_ALIVE', 'NO_RESPONSE', 'ENOTFOUND']
+const VERDICTS = ['NO_MEMBER', 'NOT_ALIVE', 'NO_RESPONSE', 'ENOTFOUND', 'TOO_MANY_EVENTS']
 export const CODES = [...VERDICTS, 'CLOSED', 'TIMEOUT', 'CONNECTION_LOST', 'ECONNREFUSED', 'ECONNRESET']
 
 /** How long a client waits for the end of a query after its deadline, in ms. */
@@ -21,13 +21,14 @@ const timeoutOf = ({ call }: Use, { plan }: World): number =>
 /** By how many ms blocks can extend a call. */
 function extensionOf(
   { began, call, commands, connections, status, tag }: Use,
-  { blocks, connectedAt }: World,
+  { blocks, connectedAt, hasHadBurst }: World,
 ): number {
   if (!blocks.anySince(began)) return 0
   const hasOwnConnection = tag !== undefined || call === 'leave'
   const hadToConnect = hasOwnConnection || status !== 'ready' || connections !== connectedAt.length
   // Once a call is overdue, each further request gets an extension too: a handshake, the key, the command itself.
-  const furtherRequests = hadToConnect || commands !== 1 ? 3 : 0
+  const mayHaveAsked = hasHadBurst && ['event', 'burst'].includes(call)
+  const furtherRequests = hadToConnect || mayHaveAsked || commands !== 1 ? 3 : 0
   return blocks.extensionSince(began) + furtherRequests * LONGEST_EXTENSION
 }
 
@@ -62,6 +63,16 @@ export const COMMAND_PROMISES: ManualPromise[] = [
       if (world.blocks.anySince(use.began)) return // The agent may have been blocked until the deadline.
       const answers = use.values as QueryResponse[]
       if (use.call === 'query' && world.stayedCalm(use)) ok(answers.some(({ from }) => from === 'self'))
+    },
+  },
+  {
+    says: 'A string is the exact value, a list is any of its values, and a RegExp is a pattern',
+    onValue({ call, values }) {
+      if (call === 'select')
+        deepEqual(
+          (values as Member[][]).flat().map(({ name }) => name),
+          ['self'],
+        )
     },
   },
   {

@@ -2,12 +2,15 @@
 import { promisify } from 'node:util'
 import {
   BehaviorSubject,
+  count,
   defer,
   delayWhen,
   filter,
   identity,
   map,
+  mergeMap,
   type Observable,
+  range,
   skip,
   Subject,
   tap,
@@ -28,6 +31,22 @@ export const CALLS: Steps = {
   event: {
     weight: 8,
     run: ({ client }, _, id) => ({ source$: client.event('e', id), ...ONE_EFFECT }),
+  },
+  /** More events at once than a client sends without asking. */
+  burst: {
+    weight: 1,
+    run(world, _, id) {
+      world.hasHadBurst = true
+      const events$ = range(125).pipe(mergeMap((index) => world.client.event('e', `${id}.${index}`)))
+      return { source$: events$.pipe(count()), commands: 1 }
+    },
+  },
+  select: {
+    weight: 2,
+    run: ({ client }, variant) => ({
+      source$: client.membersFiltered({ name: choose(variant, 'self', ['self', 'sel.'], /^sel/) }),
+      commands: 1,
+    }),
   },
   tags: { weight: 6, run: (world, _, id) => setTag(world, 'id', id) },
   query: {
@@ -69,6 +88,19 @@ export const CALLS: Steps = {
     },
   },
   serve: { weight: 10, run: serve },
+  /** A `respond` without `onError`, whose answers take a second. */
+  serveWithDefaults: {
+    weight: 3,
+    run(world) {
+      const server: Server = { answers: true, arrived: [], passedOnAt: new Map(), errors: [] }
+      const source$ = world.client.stream('query:q0').pipe(
+        recordArrival(world, server),
+        respond(({ text }) => sleep(1_000).then(() => text)),
+        tap(({ text }) => server.passedOnAt.set(text, now())),
+      )
+      return { ...endless(source$), filter: 'query:q0', server }
+    },
+  },
   monitor: { weight: 4, run: ({ client }) => endless(client.monitor('info')) },
   membership: {
     weight: 6,
@@ -176,6 +208,12 @@ function refuse(): never {
   throw new Error('a bad payload')
 }
 
+const recordArrival = (world: World, server: Server) =>
+  tap((query: QueryEvent) => {
+    server.arrived.push({ text: query.text, at: now(), calm: world.calm })
+    world.markDelivered(query)
+  })
+
 /** Answers each query with its own payload. */
 function serve(world: World, variant: number): Call {
   type Answer = string | undefined | Promise<string> | Observable<string>
@@ -201,8 +239,7 @@ function serve(world: World, variant: number): Call {
   const server: Server = { answers, arrived: [], passedOnAt: new Map(), errors: [] }
   const queries = variant < 45 ? 'query:q0' : 'query:q1'
   const source$ = world.client.stream(queries).pipe(
-    tap(({ text }) => server.arrived.push({ text, at: now(), calm: world.calm })),
-    tap((query) => world.markDelivered(query)),
+    recordArrival(world, server),
     // Some queries are outside of `parse` and `respond` for a while.
     variant % 7 < 3 ? delayWhen(() => sleep(2_000)) : identity,
     parser ? parse<QueryEvent, typeof parser>(parser, { onError: decline }) : identity,

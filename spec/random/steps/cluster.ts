@@ -16,6 +16,9 @@ export const CLUSTER: Steps = {
   log: action(4, ({ agents }, _, id) => {
     for (const [index, { test }] of agents.entries()) test.log(`line ${id} of agent ${index}`)
   }),
+  gossip: action(2, ({ agents }, variant) => {
+    for (const agent of agents) agent.eventQueue = choose(variant, 250, 0, 247)
+  }),
   member: action(10, ({ agents, changed }, variant, id) => {
     changed.add(`m${variant % 4}`)
     for (const { test } of agents) changeMember(test, variant, id)

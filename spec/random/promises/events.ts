@@ -1,0 +1,59 @@
+import { deepEqual, equal, ok } from 'node:assert/strict'
+import type { ManualPromise } from './promise'
+
+/** The events of a burst, in the order in which the agents have got them. */
+const indexesOf = (burst: string, ids: readonly string[]): number[] =>
+  ids.filter((id) => id.startsWith(`${burst}.`)).map((id) => Number(id.slice(burst.length + 1)))
+
+export const EVENT_PROMISES: ManualPromise[] = [
+  {
+    says: 'While 250 events are waiting for gossip, `event` fails with `TOO_MANY_EVENTS`, and sends nothing.',
+    onError({ error }, { agents, hasHadBurst }) {
+      if (error.code !== 'TOO_MANY_EVENTS') return
+      ok(error.notSent, 'it lacks notSent')
+      ok(hasHadBurst, 'it was within the limits')
+      ok(
+        agents.some(({ wasFull }) => wasFull),
+        'no queue was full',
+      )
+    },
+    onComplete({ call }, { agents }) {
+      if (call === 'burst') ok(!agents.every(({ wasAlwaysFull }) => wasAlwaysFull), 'it was not refused')
+    },
+  },
+  {
+    says: 'they keep their order and their `timeout`',
+    atEnd({ hasHadFault, requests, uses }) {
+      const ids = requests.filter(({ command }) => command === 'event').map(({ id }) => id)
+      for (const { id } of uses.filter(({ call }) => call === 'burst')) {
+        const indexes = indexesOf(id, ids)
+        equal(new Set(indexes).size, indexes.length, 'an event was sent twice')
+        if (!hasHadFault) deepEqual(indexes, [...indexes.keys()])
+      }
+    },
+  },
+  {
+    says: "the client prints a warning with the script's filter, and goes on",
+    atEnd({ uses, warnings }) {
+      const streams = uses.filter(({ call, server }) => call === 'listen' || server)
+      for (const warning of warnings) {
+        const [, script] = /has a script for "(\*|\w+)/.exec(warning) ?? []
+        if (script !== undefined)
+          ok(
+            streams.some(({ filter = '' }) => script === '*' || filter.includes(script)),
+            warning,
+          )
+      }
+    },
+  },
+  {
+    says: 'an answer that is too late or loses its connection only causes a warning',
+    atEnd({ blocks, hasHadFault, warnings }) {
+      if (!hasHadFault && !blocks.anySince(0))
+        deepEqual(
+          warnings.filter((warning) => warning.startsWith('an answer')),
+          [],
+        )
+    },
+  },
+]
