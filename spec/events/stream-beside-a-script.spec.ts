@@ -88,6 +88,17 @@ it('a stats that the agent refuses causes no warning', async () => {
   expect([warnings.messages, stream.ended]).toEqual([[], false])
 })
 
+it('a membership that a drain refuses reads no members, although the scripts are known', async () => {
+  const { agent, client, clock } = beside('member-update:')
+  observe(client.stream('user'))
+  await clock.pass(0)
+  observe(client.drain())
+  observe(client.members()) // Its write comes before the refusal.
+  const late = observe(client.membership())
+  await clock.pass(0)
+  expect([late.values, late.error, agent.asked('members').length]).toMatchObject([[], { code: 'CLOSED' }, 1])
+})
+
 it('the check lasts until the last subscriber has left', async () => {
   using warnings = recordWarnings()
   const { agent, client, clock } = beside('user:late')

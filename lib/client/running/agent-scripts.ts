@@ -27,8 +27,10 @@ export class AgentScripts {
    */
   current$: Observable<Scripts | undefined> = EMPTY
 
-  constructor(run: Run, status$: Observable<ClientStatus>) {
+  constructor(run: Run, status$: Observable<ClientStatus>, draining$: Observable<void>) {
     status$.subscribe((status) => (this.current$ = status === 'ready' ? askOnce(run) : EMPTY))
+    // A drain refuses a new `membership` in the next turn. With known scripts, it could read the members before that.
+    draining$.subscribe(() => (this.current$ = EMPTY))
   }
 }
 
