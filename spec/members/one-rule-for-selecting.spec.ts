@@ -63,7 +63,11 @@ describe.each(agentKinds)('in a cluster of $kind,', ({ startCluster }) => {
 })
 
 // Few letters, so that many selectors match.
-const value = fc.string({ unit: fc.constantFrom(...'aab.+-*|(\\^$[ ü\n'), minLength: 1, maxLength: 3 })
+const value = fc.string({
+  unit: fc.constantFrom(...'aab.+-*|(\\^$[ ü\n'.split('')),
+  minLength: 1,
+  maxLength: 3,
+})
 const atom = fc.constantFrom('a', 'A', 'b+', '.', '\\.', '[a.]', '[^a]', '(a|b)', 'a?', '\\w', 'ü', '\\+')
 const pattern = fc
   .tuple(
@@ -92,7 +96,7 @@ it.each(agentKinds)('all three agree on random values, lists and patterns, on $k
       await valueOf(connection.tags({ tag: own }))
       // An agent handles its own queries in order, so the first has been filtered when the second arrives.
       await valueOf(connection.query(name, '', { filterTags: tags, timeout: 1 }).pipe(count()))
-      using _last = observe(connection.query(`after-${name}`, '', { timeout: 1_000 }))
+      observe(connection.query(`after-${name}`, '', { timeout: 1_000 }))
       await asked.find('the last query', (query) => query.name === `after-${name}`)
 
       const selected = asked.values.some((query) => query.name === name) ? ['own'] : []

@@ -93,7 +93,7 @@ it.each(agentKinds)(
     const name = 'n'.repeat(100)
     const agent = await start({ name })
     using connection = await opened(agent)
-    using _answering = await listening(connection, connection.stream('query').pipe(respond(() => 'ok')))
+    await listening(connection, connection.stream('query').pipe(respond(() => 'ok')))
     const payload = 'x'.repeat(760)
     expect(await failureOf(connection.ask(name, 'big', payload))).toMatchObject({ reason: 'TOO_LARGE' })
     expect((await valueOf(connection.gather('big', payload))).values.get(name)?.text).toBe('ok')

@@ -42,7 +42,7 @@ describe.each(agentKinds)('a service with respond, on $kind,', ({ start }) => {
     using warnings = recordWarnings()
     using running = service()
     const { client, work$, answering } = running
-    using _asking = observe(client.query('report', 'slow', { timeout: 30_000 }))
+    observe(client.query('report', 'slow', { timeout: 30_000 }))
     await until('the work has begun', () => work$.observed)
     using gaps = observe(client.gaps$)
     agent = await agent.restarted()
@@ -65,7 +65,7 @@ describe.each(agentKinds)('a service with respond, on $kind,', ({ start }) => {
   it("ends at the function's own error, even if that is a lost connection", async () => {
     using running = service()
     const lost = new ConnectionError('gone', 'CONNECTION_LOST', 'a:1')
-    using _asking = observe(running.client.query('report', 'slow'))
+    observe(running.client.query('report', 'slow'))
     await until('the work has begun', () => running.work$.observed)
     running.work$.error(lost)
     expect((await running.answering.ends()).error).toBe(lost)
@@ -73,7 +73,7 @@ describe.each(agentKinds)('a service with respond, on $kind,', ({ start }) => {
 
   it('ends at an answer that is too large', async () => {
     using running = service()
-    using _asking = observe(running.client.query('report', 'slow'))
+    observe(running.client.query('report', 'slow'))
     await until('the work has begun', () => running.work$.observed)
     running.work$.next('x'.repeat(2_000))
     expect((await running.answering.ends()).error).toMatchObject({ reason: 'TOO_LARGE' })

@@ -287,7 +287,7 @@ describe('client', () => {
       stream: (_, client) => observe(client.stream('user')),
       brief: (_, client) => observe(client.stream('query')).unsubscribe(),
       monitor: (_, client) => observe(client.monitor()),
-      pattern: (_, client) => observe(client.membersFiltered({ name: '(' })),
+      pattern: (_, client) => observe(client.membersFiltered({ name: /(?=a)/ })),
       drop: ({ agent }) => agent.drop(),
       refuse: ({ agent }) => (agent.refusing = true),
       admit: ({ agent }) => (agent.refusing = false),

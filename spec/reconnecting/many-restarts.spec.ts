@@ -33,7 +33,7 @@ it('while an agent restarts 50 times, every request ends once, and every stream 
   const cheap = [client.members, client.stats, () => client.getCoordinate('storm')]
   const others = [
     fire,
-    () => client.membersFiltered({ name: 'st.*' }),
+    () => client.membersFiltered({ name: /^st.*/ }),
     () => client.query('ask', '', { timeout: 100 }),
     () => client.tags({ count: `${requests.length}` }),
   ]
