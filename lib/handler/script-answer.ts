@@ -35,8 +35,23 @@ export function answerOnce(write: (bytes: Buffer) => Promise<void>): (payload: P
   }
 }
 
+let hasAnsweredAgent = false
+
+/** All calls of `events()` without a `stdout` of their own share this function, because a script can answer only once. */
+export const answerAgent = answerOnce((bytes) => {
+  hasAnsweredAgent = bytes.length > 0
+  return writeProcessStdout(bytes)
+})
+
+/** An agent sends nothing for a script that fails. Source: serf cmd/serf/command/agent/invoke.go `invokeEventScript`. */
+export function failUnlessAnswered(): void {
+  process.once('exit', (status) => {
+    if (!hasAnsweredAgent && status === 0) process.exitCode = 1
+  })
+}
+
 /** Writes to file descriptor 1, because the first use of `process.stdout` takes some milliseconds. */
-export async function writeProcessStdout(bytes: Buffer): Promise<void> {
+async function writeProcessStdout(bytes: Buffer): Promise<void> {
   let written = 0
   try {
     while (written < bytes.length) written += writeSync(1, bytes, written)

@@ -68,3 +68,51 @@ describe('a script with parse', () => {
     expect([exitStatus, output]).toEqual([status, expect.stringContaining(text)])
   })
 })
+
+describe.each([
+  ['respond', (onError: string) => `respond(() => { throw new Error('s3cret') }, { onError: ${onError} })`],
+  [
+    'parse',
+    (onError: string) =>
+      `parse(() => { throw new Error('s3cret') }, { onError: ${onError} }), respond(() => 'ok')`,
+  ],
+])('a script whose onError of %s', (_, stepsWith) => {
+  const runWith = (onError: string) => run(`events$.pipe(${stepsWith(onError)}).subscribe()`)
+
+  it.concurrent.each([
+    'console.error',
+    'async (error) => console.log(String(error))',
+    "(error) => (console.error(error), '')",
+    '(error) => (console.error(error), process.exit(0))',
+  ])('only logs, as %s does, fails and sends no answer', async (onError) => {
+    expect(await runWith(onError)).toMatchObject({
+      answer: undefined,
+      exitStatus: 1,
+      output: expect.stringContaining('s3cret'),
+    })
+  })
+
+  it.concurrent('returns an answer sends it', async () => {
+    expect(await runWith("async () => 'failed'")).toMatchObject({ answer: { text: 'failed' }, exitStatus: 0 })
+  })
+
+  it.concurrent('sets an exit status keeps it', async () => {
+    expect(await runWith('() => void (process.exitCode = 7)')).toMatchObject({ exitStatus: 7 })
+  })
+})
+
+it('a later step can answer a copy of the query after onError', async () => {
+  const steps = `respond(() => { throw new Error() }, { onError() {} }), respond(() => 'later')`
+  const body = `import { map } from 'rxjs'\nevents$.pipe(map((query) => ({ ...query })), ${steps}).subscribe()`
+  expect(await run(body)).toMatchObject({ answer: { text: 'later' }, exitStatus: 0 })
+})
+
+it("onError for the event of a test does not fail the test's process", async () => {
+  const body = `
+    import { PassThrough } from 'node:stream'
+    import { events } from 'serfx/handler'
+    const env = { SERF_EVENT: 'query', SERF_QUERY_NAME: 'test' }
+    for (const sources of [{ env, stdin: '' }, { stdin: '', stdout: new PassThrough() }])
+      events(sources).pipe(respond(() => { throw new Error() }, { onError() {} })).subscribe()`
+  expect(await run(body)).toMatchObject({ exitStatus: 0 })
+})
