@@ -1,5 +1,5 @@
 import { execSync } from 'node:child_process'
-import { chmodSync, mkdirSync, statSync } from 'node:fs'
+import { chmodSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { fromManual, replaced } from '../support/hosts/manual'
 import { ended, JobFolder } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
@@ -21,4 +21,16 @@ needs('linux').it.each(['a new', 'an open'])("the manual's command makes %s fold
   await ended(job)
   expect(folder.read('backup/log')).toBe('secret\n')
   expect(statSync(backup).mode & 0o777).toBe(0o700)
+})
+
+needs('unix').it('a new log is private, and an existing one keeps its mode', async () => {
+  await using folder = new JobFolder()
+  const [stdout, stderr] = [folder.at('new'), folder.at('shipped')]
+  writeFileSync(stderr, '')
+  chmodSync(stderr, 0o644)
+  const job = folder.job({ command: 'echo secret; echo error >&2', stdout, stderr })
+  job.start()
+  await ended(job)
+  expect([stdout, stderr].map((file) => statSync(file).mode & 0o777)).toEqual([0o600, 0o644])
+  expect([folder.read('new'), folder.read('shipped')]).toEqual(['secret\n', 'error\n'])
 })
