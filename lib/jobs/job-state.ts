@@ -27,7 +27,7 @@ export interface JobState {
   boot?: string
   /** `finished`: the exit status of the command. */
   exitstatus?: number
-  /** `finished`: the signal that ended the command, e.g. `SIGTERM`. */
+  /** `finished`: the signal that ended the command. It is `SIGTERM` if it exited with 0 after `stop` or its timeout. */
   signal?: string
   /** `finished`: whether the job was stopped because of its `timeout`. */
   timedOut?: boolean

@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { AsyncJob } from 'serfx/jobs'
 import { ended, JobFolder } from '../support/run/job-folder'
 import { FIXTURES } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
@@ -37,3 +38,31 @@ needs('linux').it.each([
     expect(isAlive(Number(folder.read('pid-0')))).toBe(false)
   },
 )
+
+needs('unix').describe('a command that ends politely at SIGTERM', () => {
+  async function stateAfter(status: number, end: (job: AsyncJob) => unknown, timeout = 0) {
+    const command = `trap 'exit ${status}' TERM; : >ready; while :; do sleep 0.05; done`
+    const job = folder.job({ command, cwd: folder.path, timeout })
+    job.start()
+    await until('the trap is set', () => existsSync(folder.at('ready')))
+    end(job)
+    const { exitstatus, signal, timedOut } = await ended(job)
+    return { exitstatus, signal, timedOut }
+  }
+
+  it('is no success after stop', async () => {
+    expect(await stateAfter(0, (job) => job.stop())).toEqual({ signal: 'SIGTERM' })
+  })
+
+  it('is no success after its timeout', async () => {
+    expect(await stateAfter(0, () => undefined, 2_000)).toEqual({ signal: 'SIGTERM', timedOut: true })
+  })
+
+  it('keeps any other status', async () => {
+    expect(await stateAfter(3, (job) => job.stop())).toEqual({ exitstatus: 3 })
+  })
+
+  it('keeps status 0 after a SIGTERM from elsewhere', async () => {
+    expect(await stateAfter(0, (job) => job.kill('SIGTERM'))).toEqual({ exitstatus: 0 })
+  })
+})
