@@ -1,8 +1,10 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { jobControl, type AsyncJob } from 'serfx/jobs'
 import { runHandler } from 'serfx/testing'
-import { JobFolder } from '../support/run/job-folder'
+import { ended, JobFolder } from '../support/run/job-folder'
+import { buildEntry } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
 import { packedFolder } from '../support/run/packed'
 
@@ -74,6 +76,26 @@ it.each([undefined, { command: 'true', state: 'state' }])(
     expect(() => jobControl(wrong as never)).toThrow('write respond(jobControl(new AsyncJob(options)))')
   },
 )
+
+it('jobControl refuses a double, which has only some methods of a job', () => {
+  expect(() => jobControl({ start: () => 'success' } as never)).toThrow('jobControl takes a job')
+})
+
+needs('unix').it('jobControl controls a job from another copy of serfx', async () => {
+  const other = createRequire(__filename)(buildEntry(mkdtempSync(join(packedFolder(), 'copy-'))).file) as {
+    AsyncJob: typeof AsyncJob
+  }
+  const foreign = new other.AsyncJob(folder.options({ command: ['sleep', '300'] }))
+  const say = (text: string) => jobControl(foreign)({ text })
+  expect(foreign).not.toBeInstanceOf(job.constructor)
+  expect([say('start'), say('check'), say('stop')]).toEqual([
+    'success',
+    expect.stringContaining('"running"'),
+    'success',
+  ])
+  await ended(foreign)
+  expect([say('tail'), say('reap')]).toEqual([expect.stringContaining('no output is kept'), 'success'])
+})
 
 it('the function of jobControl says that it needs a query, not a word', () => {
   expect(jobControl(job)('start' as never)).toBe(
