@@ -131,7 +131,7 @@ describe('a job is lost', () => {
 
   it('at once when its supervisor cannot run', async () => {
     const job = folder.job({ command: 'true' })
-    expect(withRuntime(failingProgram(), () => job.start())).toBe('success')
+    expect(withRuntime(failingProgram(), () => job.start())).toBe('failed')
     const error = expect.stringContaining('its supervisor ended at once')
     expect(await ended(job)).toMatchObject({ status: 'lost', error })
     expect([job.reap(), job.start()]).toEqual(['success', 'success'])
