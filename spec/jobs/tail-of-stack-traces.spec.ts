@@ -92,6 +92,23 @@ it('tail has the reason and the place in a stack trace as Java prints it', async
   expect(await tailAfter({ command: 'cat trace >&2; exit 1' })).toBe(`(stderr)\n${reason}\n${place}`)
 })
 
+it.each([
+  ['Log4j', '\tat com.example.Backup.step(Backup.java:10) ~[backup.jar:1.0]'],
+  ['.NET', '   at Example.Backup.Step(String path) in /src/Backup.cs:line 10'],
+])('tail has the reason and the place in a stack trace as %s prints it', async (_, frame) => {
+  writeFileSync(folder.at('trace'), ['no such bucket', ...Array<string>(40).fill(frame), ''].join('\n'))
+  expect(await tailAfter({ command: 'cat trace >&2; exit 1' })).toBe(`(stderr)\nno such bucket\n${frame}`)
+})
+
+it.each([
+  [['  at 02:00:00 dump started', '  at 02:11:30 upload FAILED: disk full']],
+  [['  at db-1:5432', '  at db-2:5432']],
+  [['  at line 3: price is negative', '  at line 4: price is missing']],
+])('tail keeps the ordinary lines %j at the end of a long failure', async (lines) => {
+  writeFileSync(folder.at('log'), [...Array<string>(100).fill('copied a table'), ...lines, ''].join('\n'))
+  expect((await tailAfter({ command: 'cat log >&2; exit 1' })).split('\n').slice(-2)).toEqual(lines)
+})
+
 describe('lines that look like a stack trace', () => {
   const stops = (count: number): string[] => Array.from({ length: count }, (_, stop) => `  at stop ${stop}`)
   function print(count: number): string {
