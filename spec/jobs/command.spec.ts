@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { runInNewContext } from 'node:vm'
 import { AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
 import { becomes, ended, JobFolder, runs } from '../support/run/job-folder'
@@ -154,4 +155,20 @@ describe('what the command of a job gets', () => {
     expect(await ended(folder.job({ command: 'true' }))).toMatchObject({ exitstatus: 0 })
     expect(folder.read('out')).toBe('/\n')
   })
+})
+
+it("the manual's environment for another user empties the agent's key", async () => {
+  const environment = runInNewContext(
+    `(${fromPage('jobs.md', /`environment: (\{ SERF_RPC_AUTH[^`]+)`/)})`,
+  ) as object
+  const inherited = jest.replaceProperty(process, 'env', { ...process.env, SERF_RPC_AUTH: 'secret' })
+  const job = folder.job({
+    command: 'echo "[$SERF_RPC_AUTH]"',
+    stdout: folder.at('out'),
+    environment: { ...environment },
+  })
+  job.start()
+  inherited.restore()
+  await ended(job)
+  expect(folder.read('out')).toBe('[]\n')
 })
