@@ -90,7 +90,7 @@ describe('a module and a script that each make a client of their own', () => {
 
   /** Runs these tests after the first one of testing.md, as the second command of the `test` script. */
   async function runTests(host: Host, beforeRunner: string) {
-    const variable = fromPage('testing-scripts.md', /unless you pass the `(\w+)` of a \[`TestAgent`\]/)
+    const variable = fromPage('testing-scripts.md', /unless you pass\sthe\s`(\w+)`\sof\sa\s\[`TestAgent`\]/)
     const first = replaced(fromManual('test-agent.test.mjs'), 'timeout: 200', 'timeout: 3_000')
     host.write('deploy.mjs', MODULE)
     host.write('release.mjs', SCRIPT)
@@ -116,8 +116,20 @@ describe('a module and a script that each make a client of their own', () => {
     })
   })
 
-  it.concurrent('would pass and send real events without it', async () => {
-    await using network = await Network.start(1)
-    expect(await runTests(network.host(1), '')).toMatchObject({ status: 0, deployed: ['module', 'script'] })
-  })
+  it.concurrent(
+    'without it, the module sends a real event, but the script has no agent and is told so',
+    async () => {
+      await using network = await Network.start(1)
+      expect(await runTests(network.host(1), '')).toMatchObject({
+        tests: [
+          'ok 1 - asks every node',
+          'ok 2 - the module',
+          'not ok 3 - the script',
+          'ok 4 - the script with a TestAgent',
+        ],
+        output: expect.stringContaining('It has no agent: pass the SERF_RPC_ADDR of a TestAgent'),
+        deployed: ['module'],
+      })
+    },
+  )
 })

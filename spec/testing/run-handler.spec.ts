@@ -200,6 +200,16 @@ describe('runHandler', () => {
     expect(output).toBe('test unset test-agent here')
   })
 
+  it('passes no SERF_ variable of the test, and an address without an agent unless env has one', async () => {
+    const real = { SERF_RPC_ADDR: 'real:7373', SERF_RPC_AUTH: 'secret', SERF_OTHER: 'x' }
+    jest.replaceProperty(process, 'env', { ...process.env, ...real })
+    const variablesWith = async (env: Record<string, string | undefined>) =>
+      (await runHandler(tool('variables SERF_RPC_ADDR SERF_RPC_AUTH SERF_OTHER'), query, { cwd, env })).output
+    for (const env of [{}, { SERF_RPC_ADDR: undefined }, { SERF_RPC_ADDR: '' }])
+      expect(await variablesWith(env)).toBe('127.0.0.1:1 unset unset')
+    expect(await variablesWith({ SERF_RPC_ADDR: 'test:1', SERF_RPC_AUTH: 'key' })).toBe('test:1 key unset')
+  })
+
   it('lets a variable replace one that Windows spells differently, such as Path', async () => {
     jest.replaceProperty(process, 'env', { ...process.env, STAGE: 'inherited' })
     const { output } = await runHandler(tool('variables Stage'), query, { cwd, env: { Stage: 'given' } })
