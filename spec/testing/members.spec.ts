@@ -37,8 +37,8 @@ describe('the members of a TestAgent', () => {
   it('are those of the options, with a default for each field that is missing', async () => {
     expect(await valueOf(connection.members())).toMatchObject([
       { name: 'self', addr: '127.0.0.1', port: agent.port, status: 'alive', tags: { role: 'web' } },
-      { name: 'db', addr: '10.0.0.1', port: 7946, status: 'alive', protocolCur: 2, delegateCur: 5 },
-      { name: 'node-2', addr: '10.0.0.2', tags: {} },
+      { name: 'db', addr: '198.18.0.1', port: 7946, status: 'alive', protocolCur: 2, delegateCur: 5 },
+      { name: 'node-2', addr: '198.18.0.2', tags: {} },
       { name: 'old', status: 'left' },
     ])
   })
@@ -232,4 +232,10 @@ describe('test agents that have joined', () => {
     const answers = await valuesOf(connection.query('who', undefined, { timeout: 100 }))
     expect(answers).toMatchObject([{ from: 'two', text: 'the next one' }])
   })
+})
+
+it('each of 100,000 default addresses is another one in the range for tests', async () => {
+  await using large = await TestAgent.start({ members: Array.from({ length: 100_000 }, () => ({})) })
+  const addresses = large.members.slice(1).map(({ addr }) => addr)
+  expect(new Set(addresses.filter((addr) => /^198\.1[89]\./.test(addr))).size).toBe(100_000)
 })

@@ -188,7 +188,7 @@ describe('runHandler', () => {
   it('gives members default names and addresses, also if the script does not read them', async () => {
     const event: HandlerEvent = { type: 'member-join', members: Array.from({ length: 20_000 }, () => ({})) }
     expect((await runHandler(tool('head 2'), event, settings)).output).toBe(
-      'node-1\t10.0.0.1\t\t\nnode-2\t10.0.0.2\t\t\n',
+      'node-1\t198.18.0.1\t\t\nnode-2\t198.18.0.2\t\t\n',
     )
   })
 

@@ -82,7 +82,7 @@ describe('a TestAgent', () => {
 
     await agent.restart({ alone: true })
     using joining = await opened(agent)
-    expect(await valueOf(joining.join('10.0.0.1:7946'))).toBe(1)
+    expect(await valueOf(joining.join('198.18.0.1:7946'))).toBe(1)
     expect(names()).toEqual(['test-agent', 'db', 'new'])
   })
 
