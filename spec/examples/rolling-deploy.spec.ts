@@ -56,7 +56,7 @@ describe('rolling-deploy.ts', () => {
     )
   })
   afterAll(() => stopAll(canary, first, second))
-  const waves = ['--wave', 'stage=canary', '--wave', 'role=web']
+  const waves = ['--members=3', '--wave', 'stage=canary', '--wave', 'role=web']
 
   it('deploys wave by wave, with plain lines where there is no terminal', async () => {
     using canaries = await deployer(canary, ok)
@@ -92,7 +92,7 @@ describe('rolling-deploy.ts', () => {
 
   it('stops when a member does not answer in time', async () => {
     using answering = await deployer(first, ok)
-    const args = ['v4', '--timeout', '3000', '--wave', 'role=web', '--wave', 'stage=canary']
+    const args = ['v4', '--members=3', '--timeout', '3000', '--wave', 'role=web', '--wave', 'stage=canary']
     await using program = Program.example('rolling-deploy.ts', args, { agent: canary })
     expect(await program.ended()).toBe(1)
     expect(program.stderr).toBe('no answer in time from web-2\n')
@@ -103,13 +103,17 @@ describe('rolling-deploy.ts', () => {
   it('takes the value of a tag as it is, and nobody for a failure', async () => {
     using asked = await deployer(canary, ok)
     using notAsked = await deployer(first, ok)
-    await using exact = Program.example('rolling-deploy.ts', ['v5', '--wave', 'role=w.b'], { agent: first })
+    await using exact = Program.example('rolling-deploy.ts', ['v5', '--members=3', '--wave', 'role=w.b'], {
+      agent: first,
+    })
     expect((await exact.succeeded()).slice(-2)).toEqual([
       'not deployed to 2 of 3 members: web-1, web-2',
       'v5 is deployed',
     ])
     expect([asked.versions, notAsked.versions]).toEqual([['v5'], []])
-    await using nobody = Program.example('rolling-deploy.ts', ['v5', '--wave', 'role=we'], { agent: first })
+    await using nobody = Program.example('rolling-deploy.ts', ['v5', '--members=3', '--wave', 'role=we'], {
+      agent: first,
+    })
     expect(await nobody.ended()).toBe(1)
     expect(nobody.stderr).toBe('no alive member has the tag role=we\n')
   })
@@ -122,8 +126,10 @@ describe('rolling-deploy.ts', () => {
 
   it.each([
     [['role=web'], 'unexpected argument role=web'],
-    [['--members', ''], '--members is empty'],
-    [['--members= '], '--members is empty'],
+    [[], 'pass the number of members with --members'],
+    [['--members', ''], 'pass the number of members with --members'],
+    [['--members= '], 'pass the number of members with --members'],
+    [['--members=0'], 'pass the number of members with --members'],
   ])('deploys nothing with %j', async (more, message) => {
     using asked = await deployer(canary, ok)
     await using program = Program.example('rolling-deploy.ts', ['v1', '--wave', 'stage=canary', ...more], {
@@ -166,7 +172,9 @@ describe('rolling-deploy.ts', () => {
         (await valueOf(client.members())).some(({ name, status }) => name === 'web-2' && status === 'failed'),
       TO_FIND_FAILED,
     )
-    await using program = Program.example('rolling-deploy.ts', ['v6', '--wave', 'role=web'], { agent: first })
+    await using program = Program.example('rolling-deploy.ts', ['v6', '--members=2', '--wave', 'role=web'], {
+      agent: first,
+    })
     expect(await program.ended()).toBe(1)
     expect(program.stderr).toContain('not alive: web-2')
     expect(asked.versions).toEqual([])
@@ -191,9 +199,13 @@ needs('unix').it('deploy-handler.mjs deploys on a node, and refuses what is no v
     config: { event_handlers: ['query:deploy=./deploy-handler.mjs'] },
     cwd: join(__dirname, '../../examples'),
   })
-  await using program = Program.example('rolling-deploy.ts', ['v7.1', '--wave', 'role=web'], { agent })
+  await using program = Program.example('rolling-deploy.ts', ['v7.1', '--members=1', '--wave', 'role=web'], {
+    agent,
+  })
   expect((await program.succeeded()).at(-1)).toBe('v7.1 is deployed')
-  await using refused = Program.example('rolling-deploy.ts', ['$(id)', '--wave', 'role=web'], { agent })
+  await using refused = Program.example('rolling-deploy.ts', ['$(id)', '--members=1', '--wave', 'role=web'], {
+    agent,
+  })
   expect(await refused.ended()).toBe(1)
   expect(refused.stderr).toBe('web-1 failed: not a version: $(id)\n')
 })

@@ -277,6 +277,6 @@ it.concurrent('rolling-deploy.ts deploys each node once with the waves of its ow
   await using network = await startCluster(3, {
     config: (host) => ({ ...willing(host), tags: tags[host.number - 1] }),
   })
-  await runExample(network.host(2), 'rolling-deploy.ts', 'v2', ...waves).succeeded()
+  await runExample(network.host(2), 'rolling-deploy.ts', 'v2', '--members=3', ...waves).succeeded()
   expect(network.hosts.map((host) => host.read('work'))).toEqual(['deploy\n', 'deploy\n', 'deploy\n'])
 })
