@@ -3,6 +3,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import { AsyncJob, type AsyncJobOptions } from 'serfx/jobs'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
+import { fromPage } from '../support/hosts/manual'
 import { becomes, ended, JobFolder, runs } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 
