@@ -61,7 +61,7 @@ it('every-node.mjs does not take the output of another script for a success', as
   agent.onQuery('backup', () => 'handled query\n')
   const stdout = 'web-1 handled query\n1 of 1 have answered\n'
   for (const word of ['restart', 'check'])
-    expect(await start(agent, save('every-node.mjs'), word, '1').ended).toEqual({
+    expect(await start(agent, save('every-node.mjs'), word, '1', '1750000000').ended).toEqual({
       status: 1,
       stdout,
       stderr: '',
@@ -201,6 +201,21 @@ it.each(['install-key', 'list-keys', 'remove-key'] as const)(
   },
 )
 
+it.each<[string, string[]]>([
+  ['check', []],
+  ['status', []],
+  ['check', ['']],
+  ['check', ['yesterday']],
+])('every-node.mjs refuses %s with the time %j', async (word, since) => {
+  await using agent = await TestAgent.start()
+  agent.onQuery('backup', () => '{"status":"finished","exitstatus":0,"started":1}')
+  expect(await start(agent, save('every-node.mjs'), word, '1', ...since).ended).toMatchObject({
+    status: 1,
+    stdout: '',
+    stderr: expect.stringContaining('pass the time of the start'),
+  })
+})
+
 it('every-node.mjs never restarts a job twice, and ends with status 1 if an answer is missing', async () => {
   await using agent = await TestAgent.start({ name: 'web-1' })
   const words: string[] = []
@@ -210,7 +225,7 @@ it('every-node.mjs never restarts a job twice, and ends with status 1 if an answ
     status: 1,
     stdout: 'web-1 NO ANSWER\n0 of 1 have answered\n',
   })
-  await start(agent, impatient, 'check', '1').ended
+  await start(agent, impatient, 'check', '1', '1750000000').ended
   expect(words).toEqual(['restart', 'check', 'check', 'check'])
 })
 

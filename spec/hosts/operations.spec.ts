@@ -227,7 +227,7 @@ it.concurrent(
     const secondsFromNow = (seconds: number) => String(Math.floor(Date.now() / 1_000) + seconds)
     const checkWhenFinished = () =>
       eventually(async () => {
-        const outcome = await send('check')
+        const outcome = await send('check', secondsFromNow(-600))
         expect(String(outcome[1]).match(/"finished"/g)).toHaveLength(2)
         return outcome
       })
