@@ -21,6 +21,8 @@ import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
 import { until } from '../support/time/until'
 
+const OLD = "# Written by serfx's example load-balancer.ts. Changes made here are lost.\ndefaults\n"
+
 jest.setTimeout(90_000)
 
 let folder: string
@@ -118,19 +120,36 @@ describe('load-balancer.ts', () => {
 
   it("keeps the old file when HAProxy does not accept the new one, and prints HAProxy's reason", async () => {
     const config = join(folder, 'haproxy.cfg')
-    writeFileSync(config, 'old')
+    writeFileSync(config, OLD)
     await using balancer = await SerfAgent.start({ name: 'balancer', tags: { role: 'web' } })
     const args = ['--config', config, '--listen', 'nonsense', '--debounce', '50']
     await using program = Program.example('load-balancer.ts', args, { agent: balancer })
     await program.printed('not applied, next attempt within a minute: ')
     expect(program.stdout).toMatch(/ALERT.*'bind'.*'nonsense'/)
-    expect(readFileSync(config, 'utf8')).toBe('old')
+    expect(readFileSync(config, 'utf8')).toBe(OLD)
     expect(readdirSync(folder)).toEqual(['haproxy.cfg'])
+  })
+
+  it('keeps a file that it has not written, and says so', async () => {
+    const config = join(folder, 'haproxy.cfg')
+    writeFileSync(config, 'listen postgres\n')
+    await using balancer = await SerfAgent.start({ name: 'balancer', tags: { role: 'web' } })
+    await using program = Program.example('load-balancer.ts', ['--config', config, '--debounce', '50'], {
+      agent: balancer,
+    })
+    await program.printed('was not written by this program')
+    expect(readFileSync(config, 'utf8')).toBe('listen postgres\n')
+  })
+
+  it.each(['', '\n', OLD, `\ufeff${OLD}`])('replaces the file %j', async (old) => {
+    const config = join(folder, 'haproxy.cfg')
+    writeFileSync(config, old)
+    expect(await replaceConfig(config, haproxyConfig('127.0.0.1:1', []))).toBe(true)
   })
 
   needs('unix').it('replaces a file behind a link, and keeps its owner and mode', async () => {
     const [config, link] = [join(folder, 'haproxy.cfg'), join(folder, 'link.cfg')]
-    writeFileSync(config, 'old')
+    writeFileSync(config, OLD)
     chmodSync(config, 0o640)
     if (process.getuid?.() === 0) chownSync(config, 1, 1)
     symlinkSync(config, link)
