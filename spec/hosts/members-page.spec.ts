@@ -29,8 +29,9 @@ needs('linux').it('behind nginx, the page of members gets the members, and then 
   const page = proxy.node(PAGE)
   await page.printed(web.name)
   expect(page.lines[0]).toBe('no-cache, no-transform')
-  await web.serf('tags', '-set', 'version=build-2').succeeded()
-  await page.printed('build-2')
+  await proxy.serf('leave').succeeded()
+  await page.printed(`{"name":"${proxy.name}","status":"left"}`)
+  expect(page.stdout).not.toMatch(/addr|tags|port/)
 })
 
 needs('linux').it('without the RPC auth key, serf.js logs the reason, and does not send it', async () => {
@@ -95,6 +96,6 @@ needs('linux').it(
       break
     }`)
     // A subscription that is left over would keep the program running.
-    expect((await program.succeeded())[0]).toContain(web.name)
+    expect((await program.succeeded())[0]).toBe(`data: [{"name":"${web.name}","status":"alive"}]`)
   },
 )
