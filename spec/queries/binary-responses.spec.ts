@@ -3,8 +3,7 @@ import { type Agent, agentKinds } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 
-/** What Windows PowerShell writes to a file. */
-const UTF16 = Buffer.from('\ufeff"grün"', 'utf16le')
+const LATIN_1 = Buffer.from('"grün"', 'latin1')
 
 describe.each(agentKinds)('a response that is not UTF-8, from $kind,', ({ start }) => {
   let agent: Agent
@@ -21,7 +20,7 @@ describe.each(agentKinds)('a response that is not UTF-8, from $kind,', ({ start 
   })
 
   it.each([
-    ['UTF-16', UTF16, '"grün"'],
+    ['UTF-16', Buffer.from('\ufeffa', 'utf16le'), '\ufffd\ufffda\0'],
     ['Latin-1', Buffer.from('grün', 'latin1'), 'gr\ufffdn'],
   ])('has its bytes and its text: %s', async (_encoding, bytes, text) => {
     const response = await valueOf(client.ask('web-1', 'echo', bytes))
@@ -29,13 +28,13 @@ describe.each(agentKinds)('a response that is not UTF-8, from $kind,', ({ start 
   })
 
   it('still has its text after parse', async () => {
-    const parsed$ = client.ask('web-1', 'echo', UTF16).pipe(parse(({ text }) => JSON.parse(text) as string))
+    const parsed$ = client.ask('web-1', 'echo', LATIN_1).pipe(parse(({ text }) => JSON.parse(text) as string))
     const { data, text, from } = await valueOf(parsed$)
-    expect([data, text, from]).toEqual(['grün', '"grün"', 'web-1'])
+    expect([data, text, from]).toEqual(['gr\ufffdn', '"gr\ufffdn"', 'web-1'])
   })
 
   it('is a value of gather without options', async () => {
-    const { values } = await valueOf(client.gather('echo', UTF16))
-    expect(values.get('web-1')?.text).toBe('"grün"')
+    const { values } = await valueOf(client.gather('echo', LATIN_1))
+    expect(values.get('web-1')?.text).toBe('"gr\ufffdn"')
   })
 })
