@@ -40,6 +40,8 @@ const ANSWER_AT_PAGEHIDE = `new Promise((resolve) => {
 let agent: TestAgent
 let dashboard: Dashboard
 let page: Page & AsyncDisposable
+/** When the server last answered the page. */
+let answeredAt: number
 const cleanUp: AsyncDisposable[] = []
 beforeEach(async () => {
   agent = await TestAgent.start({ name: API, members: [{ name: DB, status: 'failed' }] })
@@ -47,6 +49,11 @@ beforeEach(async () => {
   const started = await dashboardOf(agent, { page: built(), allow: ['force-leave'] })
   cleanUp.unshift(started)
   dashboard = started
+  const since = dashboard.cluster.since.bind(dashboard.cluster)
+  jest.spyOn(dashboard.cluster, 'since').mockImplementation((version) => {
+    answeredAt = Date.now()
+    return since(version)
+  })
   page = await open(`${dashboard.url}?open=${DB}`)
   cleanUp.unshift(page)
   await member(page, DB, 'failed').waitFor()
@@ -64,11 +71,8 @@ async function forceLeave(answer: (question: Dialog) => Promise<void>): Promise<
   ])
 }
 
-/** The server stops counting a page 5 s after its last request, and by then that request's timeout is over. */
-const untilTimeoutIsOver = () =>
-  until('the server counts no page', async () =>
-    /^serf_dashboard_pages 0$/m.test(await (await fetch(`${dashboard.url}metrics`)).text()),
-  )
+/** The page waits 5 s for an answer, and it begins each request as soon as it has the previous answer. */
+const untilTimeoutIsOver = () => until('5 s without an answer', () => Date.now() > answeredAt + 5_000)
 
 /** Whether the page has said "Dashboard lost" by the time it has handled two more requests. */
 async function hasAlarmed(evaluate = (code: string): Promise<unknown> => page.evaluate(code)) {
@@ -114,7 +118,7 @@ describe('the page does not call its server lost', () => {
 
 describe('the page still notices', () => {
   it('a server that is frozen when the page loads, at the first timeout', async () => {
-    await page.route('**/state?since=0&*', () => undefined, { times: 1 })
+    await page.route('**/state?since=0', () => undefined, { times: 1 })
     await page.reload()
     await page.evaluate(RECORD_ALARMS)
     expect(await hasAlarmed()).toBe(true)

@@ -24,7 +24,7 @@ type Metric = readonly [
  * samples about the cluster. Members that the agent no longer lists have series of their own.
  * Source: https://prometheus.io/docs/instrumenting/exposition_formats/
  */
-export function metrics(cluster: Cluster, pages: number): string {
+export function metrics(cluster: Cluster): string {
   const { state, eventTotals } = cluster
   const ready = state.connection.status === 'ready'
   const all: Metric[] = [
@@ -36,7 +36,6 @@ export function metrics(cluster: Cluster, pages: number): string {
       EVENTS.map((type) => [eventTotals.get(type) ?? 0, { type }]),
     ],
     ['serf_stream_gaps_total', 'Places where events may have been lost.', [[eventTotals.get('gap') ?? 0]]],
-    ['serf_dashboard_pages', 'Pages of the dashboard that are open.', [[pages]]],
   ]
   return all.map(textOf).join('')
 }
