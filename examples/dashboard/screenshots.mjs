@@ -9,7 +9,7 @@ import { chromiumPath } from './chromium.ts'
 
 const pathOf = (path) => fileURLToPath(new URL(path, import.meta.url))
 
-const program = spawn(process.execPath, [pathOf('dist/serfx-dashboard.js'), '--listen=127.0.0.1:0'])
+const program = spawn(process.execPath, [pathOf('dist/serfx-dashboard.js'), '--demo', '--listen=127.0.0.1:0'])
 process.on('exit', () => program.kill())
 let url
 for await (const line of createInterface(program.stdout)) if ((url = /http:\S+/.exec(line)?.[0])) break

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { TestAgent } from 'serfx/testing'
 import { freePort } from '../support/agents/free-port'
+import { SerfAgent } from '../support/agents/serf-agent'
 import { until } from '../support/time/until'
 import { needs } from '../support/run/needs'
 import { npm } from '../support/run/npm'
@@ -50,16 +51,16 @@ needs('unix').it(
     await using first = await TestAgent.start({ authKey: 'secret' })
     await using second = await TestAgent.start({ authKey: 'secret' })
     writeFileSync(join(folder, 'key'), 'secret')
-    const demo = start('--listen', '127.0.0.1:0')
+    const demo = start('--demo', '--listen', '127.0.0.1:0')
     const listen = `127.0.0.1:${await freePort()}`
     const agents = [first, second].flatMap(({ host, port }) => ['--agent', `${host}:${port}`])
-    const real = start(...agents, '--auth-key-file', 'key', '--listen', listen)
+    const real = start(...agents, '--auth-key-file', 'key', '--no-login', '--listen', listen)
     try {
       const demoUrl = await demo.printed(/http:\S+/)
       await until('the demo cluster', async () =>
         (await (await fetch(`${demoUrl}metrics`)).text()).includes('serf_members{status="alive"} 60'),
       )
-      const refused = start('--listen', new URL(demoUrl).host)
+      const refused = start('--demo', '--listen', new URL(demoUrl).host)
       await refused.printed(/already in use/)
       expect(await refused.ended).toBe(1)
       const url = await real.printed(/http:\S+/)
@@ -88,6 +89,13 @@ it('npm run dashboard builds it, and passes arguments on', () => {
   expect(npm(['run', '--silent', 'dashboard', '--', '--help'], ROOT).stdout).toContain('--agent HOST:PORT')
 })
 
+needs('unix').it('npm run dashboard shows the agent that you name', async () => {
+  await using agent = await SerfAgent.start()
+  const address = `${agent.host}:${agent.port}`
+  await using running = npmRun(['dashboard', '--', `--agent=${address}`, '--listen', '127.0.0.1:0'])
+  expect(await running.printed(/Connected to \S+\n/)).toBe(`Connected to ${address}\n`)
+})
+
 needs('unix').it.each([
   ['Ctrl-C', 130],
   ['SIGINT', 130],
@@ -95,6 +103,7 @@ needs('unix').it.each([
 ] as const)('npm run dashboard serves the page, and has ended when npm ends at %s', async (how, status) => {
   await using running = npmRun(['dashboard', '--', '--listen', '127.0.0.1:0'])
   const url = await running.printed(/http:\S+/)
+  await running.printed(/This is a demo cluster/)
   expect(await (await fetch(url)).text()).toContain('main.js')
   expect(await running.stop(how)).toBe(status)
   await expect(fetch(url)).rejects.toThrow()
