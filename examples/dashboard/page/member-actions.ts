@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit-html'
 import type { Action, ShownMember } from '../state'
-import { act, isBusy, type Request } from './act'
+import { act, ignoreHeldEnter, isBusy, type Request } from './act'
 import { countOf } from './text'
 
 /** The buttons of an open member. */
@@ -41,4 +41,10 @@ export function dismissButton(members: readonly ShownMember[], allow: readonly A
 }
 
 const button = (label: string, request: Request): TemplateResult =>
-  html`<button ?disabled=${isBusy('members')} @click=${() => act('members', request)}>${label}</button>`
+  html`<button
+    ?disabled=${isBusy('members')}
+    @keydown=${ignoreHeldEnter}
+    @click=${() => act('members', request)}
+  >
+    ${label}
+  </button>`
