@@ -7,13 +7,16 @@ type UserEvent = Omit<ShownEvent, 'id'> & { ltime: number }
 export class Redeliveries {
   /** The ltime of the next user event, as far as the dashboard knows. */
   #nextLtime = 0
-  /** What `#nextLtime` was when the agent was connected. */
+  /** The ltime that the next user event was known to have when the agent was connected. */
   #oldBelow = 0
 
-  /** @param agentLtime The ltime that the agent's next user event will have. */
-  setAgentLtime(agentLtime: number, isNewConnection: boolean): void {
+  /**
+   * @param agentLtime The ltime that the agent's next user event will have.
+   * @param earlier Newest first, with the stored history. After a reboot, nothing else has the cluster's ltime.
+   */
+  setAgentLtime(agentLtime: number, isNewConnection: boolean, earlier: readonly ShownEvent[]): void {
     this.#nextLtime = Math.max(this.#nextLtime, agentLtime)
-    if (isNewConnection) this.#oldBelow = this.#nextLtime
+    if (isNewConnection) this.#oldBelow = Math.max(this.#nextLtime, ltimeAfter(earlier))
   }
 
   /** Returns the event, marked if it is an old one. */
@@ -30,4 +33,18 @@ export class Redeliveries {
     if (known.length > 0 && !same) return event
     return { ...event, redelivered: true, firstAt: same?.firstAt ?? same?.at }
   }
+}
+
+/**
+ * The ltime that follows the user events of the last connection that had any. Older ones do not count, because all
+ * agents may have restarted since, and begun at 1 again.
+ */
+function ltimeAfter(newestFirst: readonly ShownEvent[]): number {
+  let next = 0
+  for (const { type, ltime, completeUntil } of newestFirst) {
+    const beginsConnection = completeUntil !== undefined
+    if (beginsConnection && next > 0) break
+    if (type === 'user' && ltime !== undefined && ltime >= next) next = ltime + 1
+  }
+  return next
 }

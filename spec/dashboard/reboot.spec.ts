@@ -1,0 +1,108 @@
+import { mkdtempSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Dashboard } from '../../examples/dashboard/server/dashboard'
+import { startCluster } from '../support/agents/cluster'
+import { SerfAgent } from '../support/agents/serf-agent'
+import { serf } from '../support/agents/serf-command'
+import { needs } from '../support/run/needs'
+import { runFolder } from '../support/run/run-folder'
+import { until } from '../support/time/until'
+import { API, connected, userEventsOf, WEB_1 } from './dashboard'
+
+const { it } = needs('unix')
+
+const newHistory = () => join(mkdtempSync(join(runFolder(), 'history-')), 'agent.jsonl')
+
+const userEvents = ({ cluster }: Dashboard) => cluster.state.events.filter(({ type }) => type === 'user')
+
+/** Runs `cause`, and returns the payloads of the next user events, sorted, with `again` for the marked ones. */
+async function nextRows(
+  dashboard: Dashboard,
+  count: number,
+  cause: () => Promise<unknown>,
+): Promise<string[]> {
+  const before = userEvents(dashboard).length
+  await cause()
+  await until(`${count} events`, () => userEvents(dashboard).length === before + count)
+  return userEvents(dashboard)
+    .slice(0, count)
+    .map(({ payload, redelivered }) => `${Object.values(payload ?? {}).join()}${redelivered ? ' again' : ''}`)
+    .sort()
+}
+
+const deploy = (dashboard: Dashboard, agent: SerfAgent, ...versions: string[]) =>
+  nextRows(dashboard, versions.length, async () => {
+    for (const version of versions) await serf(agent, 'event', '-coalesce=false', 'deploy', version)
+  })
+
+/** Keeps it from reaching a restarted agent, and delivering the old events, before the dashboard is connected. */
+async function hold(other: SerfAgent): Promise<void> {
+  await until('the end of its gossip', async () => /event_queue = 0/.test(await serf(other, 'info')))
+  await other.freeze()
+}
+
+function rejoin(other: SerfAgent, restarted: SerfAgent): Promise<unknown> {
+  other.signal('SIGCONT')
+  return serf(other, 'join', restarted.gossip)
+}
+
+it.concurrent(
+  'after a restart together with its agent, the dashboard does not count old events',
+  async () => {
+    const history = newHistory()
+    const agents = await startCluster({ name: API }, { name: WEB_1 })
+    await using agent = agents[0]
+    await using other = agents[1]
+    if (!agent || !other) throw new Error('no agents')
+    await using first = await connected(agent, { history })
+    await deploy(first, other, 'v1', 'v2', 'v3')
+    await first.close()
+    await hold(other)
+
+    await using restarted = await agent.restarted()
+    // A start without any event must not make it forget the earlier ones.
+    await (await connected(restarted, { history })).close()
+    await using second = await connected(restarted, { history })
+    expect(await nextRows(second, 3, () => rejoin(other, restarted))).toEqual([
+      'v1 again',
+      'v2 again',
+      'v3 again',
+    ])
+    const firstTimes = userEvents(second).flatMap(({ firstAt }) => firstAt ?? [])
+    expect(firstTimes.sort()).toEqual(
+      userEvents(first)
+        .map(({ at }) => at)
+        .sort(),
+    )
+    expect(await (await fetch(`${second.url}metrics`)).text()).toContain('serf_events_total{type="user"} 0\n')
+
+    expect(await deploy(second, other, 'v3')).toEqual(['v3'])
+    expect(userEventsOf(second)).toBe(1)
+  },
+)
+
+it.concurrent(
+  'after a restart of all agents, equal events are new, and later repeats are still marked',
+  async () => {
+    const history = newHistory()
+    await using old = await SerfAgent.start({ name: API })
+    await using first = await connected(old, { history })
+    await deploy(first, old, 'v1', 'v2', 'v3')
+    await first.close()
+
+    const agents = await startCluster({ name: API }, { name: WEB_1 })
+    await using agent = agents[0]
+    await using other = agents[1]
+    if (!agent || !other) throw new Error('no agents')
+    await using second = await connected(agent, { history })
+    expect(await deploy(second, other, 'v1')).toEqual(['v1'])
+
+    await hold(other)
+    await using restarted = await agent.restarted()
+    await until('the new connection', () =>
+      second.cluster.state.members.some(({ status }) => status === 'unknown'),
+    )
+    expect(await nextRows(second, 1, () => rejoin(other, restarted))).toEqual(['v1 again'])
+    expect(userEventsOf(second)).toBe(1)
+  },
+)
