@@ -47,8 +47,8 @@ function row(event: ShownEvent): TemplateResult {
     <summary tabindex="-1">
       <time>${timeOf(at)}</time>
       <span class="type">${type}</span>
-      <span class="text">
-        ${description(event)} ${redelivered ? html`<small>${again}</small>` : nothing}
+      <span class="text" ?data-redelivered=${redelivered}>
+        <span>${description(event)}</span> ${redelivered ? html`<small>${again}</small>` : nothing}
         ${ltime === undefined ? nothing : html`<small class="extra">ltime ${ltime}</small>`}
       </span>
       ${change ? changeText(change) : nothing}
