@@ -75,7 +75,11 @@ needs('unix').it(
       demo.program.kill('SIGINT')
       real.program.kill('SIGTERM')
       expect([await demo.ended, await real.ended]).toEqual([130, 143])
-      expect(readdirSync(join(folder, 'serfx-dashboard'))).toHaveLength(1)
+      const files = readdirSync(join(folder, 'serfx-dashboard'))
+      expect(files).toHaveLength(1)
+      expect(await real.printed(/(?<=The history is kept in ).+/)).toBe(
+        join(folder, 'serfx-dashboard', ...files),
+      )
     } finally {
       demo.program.kill('SIGKILL')
       real.program.kill('SIGKILL')
