@@ -13,12 +13,12 @@ const program = spawn(process.execPath, [pathOf('dist/serfx-dashboard.js'), '--d
 process.on('exit', () => program.kill())
 let url
 for await (const line of createInterface(program.stdout)) if ((url = /http:\S+/.exec(line)?.[0])) break
-console.log('In five and a half minutes, the chart is full and a member has failed.')
+console.log('In five and a half minutes, the chart is full and a second member has failed.')
 await delay(330_000)
 const browser = await chromium.launch({ executablePath: chromiumPath() })
 const page = await browser.newPage()
 await page.goto(url)
-await page.locator('.member[data-status=failed]').waitFor({ timeout: 180_000 })
+await page.locator('.member[data-status=failed]').nth(1).waitFor({ timeout: 180_000 })
 await page.locator('input[name=name]').fill('version')
 await page.locator('form button').click()
 await page.getByText('no response').waitFor()

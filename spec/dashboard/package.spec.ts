@@ -57,9 +57,12 @@ needs('unix').it(
     const real = start(...agents, '--auth-key-file', 'key', '--no-login', '--listen', listen)
     try {
       const demoUrl = await demo.printed(/http:\S+/)
-      await until('the demo cluster', async () =>
-        (await (await fetch(`${demoUrl}metrics`)).text()).includes('serf_members{status="alive"} 60'),
-      )
+      const metrics = await until('the demo cluster', async () => {
+        const text = await (await fetch(`${demoUrl}metrics`)).text()
+        return text.includes('serf_member_status{') ? text : ''
+      })
+      expect(metrics).toContain('serf_members{status="alive"} 59\n')
+      expect(metrics).toContain('serf_members{status="failed"} 1\n')
       const refused = start('--demo', '--listen', new URL(demoUrl).host)
       await refused.printed(/already in use/)
       expect(await refused.ended).toBe(1)

@@ -13,6 +13,8 @@ const EVENTS = [
 const BURSTS = [1, 0, 1, 2, 0, 1, 5, 3, 1, 0, 0, 1, 0, 2]
 /** Milliseconds from the agent. */
 const DISTANCES: Readonly<Record<string, number>> = { 'eu-west-1a': 0.3, 'us-east-1a': 71 }
+/** Has failed before the start, so that a new user has something to find. */
+const FAILED = 'prod-eu-west-1-worker-0005'
 /** Fails now and then, and comes back. */
 const UNSTEADY = 'prod-us-east-1-worker-0002'
 /** Answers no query. */
@@ -36,6 +38,7 @@ export async function startFleet(size: number): Promise<TestAgent> {
 /** Starts an agent in whose cluster things happen. */
 export async function startDemo(): Promise<TestAgent> {
   const agent = await startFleet(60)
+  agent.fail(FAILED)
   const deployed = agent.members.filter(({ tags }) => tags['role'] === 'api')
   const tagsOf = (node: string) => agent.members.find(({ name }) => name === node)?.tags
   agent.onQuery('version', ({ node }) => (node === SILENT ? undefined : tagsOf(node)?.['version']))
