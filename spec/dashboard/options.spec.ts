@@ -100,5 +100,5 @@ it.each([
 })
 
 it.each(['--agent', '--listen', '--host'])('%s does not print the password in a URL', (option) => {
-  expect(() => readOptions([option, 'http://admin:geheim@h:7380'])).toThrow(/not "http:\/\/…@h:7380"$/)
+  expect(() => readOptions([option, 'http://admin:ge/heim@h:7380'])).toThrow(/not "http:\/\/…@h:7380"$/)
 })
