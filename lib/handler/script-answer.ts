@@ -37,13 +37,13 @@ export function answerOnce(write: (bytes: Buffer) => Promise<void>): (payload: P
 
 let hasAnsweredAgent = false
 
-/** All calls of `events()` without a `stdout` of their own share this function, because a script can answer only once. */
+/** All calls of `events()` without their own `stdout` share this function, because a script can answer only once. */
 export const answerAgent = answerOnce((bytes) => {
   hasAnsweredAgent = bytes.length > 0
   return writeProcessStdout(bytes)
 })
 
-/** An agent sends nothing for a script that fails. Source: serf cmd/serf/command/agent/invoke.go `invokeEventScript`. */
+/** An agent sends nothing for a script that fails. Source: agent/invoke.go, `invokeEventScript`. */
 export function failUnlessAnswered(): void {
   process.once('exit', (status) => {
     if (!hasAnsweredAgent && status === 0) process.exitCode = 1

@@ -1,4 +1,4 @@
-/** Warns of commands that were not sent. docs/mistakes.md lists the four cases. */
+/** Warns of commands that were not sent. docs/internals/edge-cases.md lists the four cases. */
 import { nextTurn } from './next-turn'
 import { warnAtExit, warnOnce } from './warning'
 

@@ -26,8 +26,8 @@ export interface TestAgentOptions {
   tags?: Record<string, string> | undefined
   /**
    * The other members at the start. Missing fields get a default: the name `node-1`, `node-2`, ... by their position,
-   * the status `alive`, an address in 198.18.0.0/15. An entry with the agent's own name sets the fields of the agent's own
-   * member.
+   * the status `alive`, an address in 198.18.0.0/15. An entry with the agent's own name sets the fields of the agent's
+   * own member.
    */
   members?: readonly Partial<Member>[] | undefined
   /** The size limit of an encoded user event, in bytes. Default: 512, as in Serf. */

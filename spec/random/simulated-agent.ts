@@ -7,7 +7,7 @@ export const SCRIPTS = [[], [], ['user:deploy'], ['member-failed:'], ['query:'],
 /** The deadline of the queries that the client sends, in ms. */
 export const QUERY_TIME = 200
 
-/** A `TestAgent` that can also freeze, and report scripts and a queue. Its node is `self`, and its peers are `m0` to `m2`. */
+/** A `TestAgent` that can freeze, and report scripts and a queue. Its node is `self`, with the peers `m0` to `m2`. */
 export class SimulatedAgent {
   /** A time of the clock. */
   frozenUntil = 0
