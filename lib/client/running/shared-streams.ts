@@ -1,4 +1,15 @@
-import { BehaviorSubject, defer, distinctUntilChanged, finalize, map, Observable, of, share, tap } from 'rxjs'
+import {
+  BehaviorSubject,
+  defer,
+  distinctUntilChanged,
+  finalize,
+  map,
+  Observable,
+  of,
+  share,
+  type Subscription,
+  tap,
+} from 'rxjs'
 import type { QueryEvent, SerfEvent } from '../../events/event'
 import type { Call } from '../../protocol/call'
 import { Broadcast } from '../../support/broadcast'
@@ -25,9 +36,11 @@ export class SharedStreams {
     distinctUntilChanged(),
   )
 
+  /** @param check Runs beside a stream for as long as that has subscribers, because it may keep the process alive. */
   constructor(
     private readonly parts: OperationParts,
     private readonly answers: OwedAnswers,
+    private readonly check: (filters: string) => Subscription,
   ) {}
 
   /** The events of a stream, which its first subscriber starts. */
@@ -44,6 +57,11 @@ export class SharedStreams {
       if (streams.get(key) === stream$) streams.delete(key)
     }
     let operation: Operation<T> | undefined
+    let check: Subscription | undefined
+    const endCheck = (): void => {
+      check?.unsubscribe()
+      check = undefined
+    }
     const shared$ = new Observable<T>((subscriber) => {
       operation = new Operation(call, parts, {
         next: (event) => subscriber.next(event),
@@ -60,10 +78,14 @@ export class SharedStreams {
       operation.start()
       return operation
     }).pipe(
-      finalize(forget),
+      finalize(() => {
+        forget()
+        endCheck()
+      }),
       share({
         connector: () => new Broadcast<T>(),
         resetOnRefCountZero: () => {
+          endCheck()
           operation?.releaseConnection()
           // While the operation waits for a connection, the agent has no stream that could stay.
           return operation?.inFlight ? after$(LINGER, parts.clock) : of('now')
@@ -76,6 +98,7 @@ export class SharedStreams {
       : shared$
     const stream$: Observable<T> = defer(() => {
       operation?.holdConnection()
+      check ??= this.check((call.body as { Type: string }).Type)
       subscriberCount.next(subscriberCount.value + 1)
       return events$
     }).pipe(finalize(() => subscriberCount.next(subscriberCount.value - 1)))
