@@ -36,7 +36,9 @@ describe('an agent that is killed', () => {
       const stream = observe(client.stream('user'))
       await fires(client, () => stream.values.length)
       const read = () => observe(client.members())
-      const write = () => observe(client.event('x'))
+      // Most are queries: beyond 100 at once, events wait in the client, and so are not lost with the connection.
+      const write = (_: unknown, index: number) =>
+        observe<unknown>(index % 10 === 0 ? client.event('x') : client.query('x', '', { timeout: 100 }))
       const reads = Array.from({ length: 500 }, read)
       const writes = Array.from({ length: 500 }, write)
       await until('replies come in', () => reads.some(({ ended }) => ended))
