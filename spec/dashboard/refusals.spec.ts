@@ -12,6 +12,9 @@ it.concurrent.each([
   ['force-leave', { node: WEB_1, prune: false }, '"status" must have the status of the member'],
   ['query', { ...QUERY, tag: { role: 'web' } }, 'name, payload, filterNodes, tags, timeout, not "tag"'],
   ['query', { ...QUERY, filterTags: { role: 'web' } }, 'not "filterTags"'],
+  ['query', { ...QUERY, filterNodes: { name: WEB_1 } }, '"filterNodes" must be a list'],
+  ['query', { ...QUERY, filterNodes: '' }, '"filterNodes" must be a list'],
+  ['query', { ...QUERY, tags: '' }, '"tags" must be an object'],
 ])('refuses /%s with %j, and sends nothing', async (action, body, reason) => {
   const agents = await startCluster({ name: API }, { name: WEB_1 })
   await using agent = agents[0]
