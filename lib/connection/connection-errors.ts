@@ -119,15 +119,20 @@ export function malformedReply(address: string, command: string): ProtocolError 
 /**
  * Copies the error of a connection, and puts the name of a command in front of its message.
  * @param sent Whether the agent may have received the command. If not, the error gets `notSent: true`.
+ * @param insteadOf Another command, whose name is removed from the front of the message.
  */
-export function errorForCommand(command: string, reason: SerfError, { sent }: { sent: boolean }): SerfError {
-  const error = withCommandName(command, reason)
+export function errorForCommand(
+  command: string,
+  reason: SerfError,
+  { sent, insteadOf = command }: { sent: boolean; insteadOf?: string },
+): SerfError {
+  const error = withCommandName(command, reason, `${insteadOf}: `)
   return sent ? error : markUnsent(error)
 }
 
-function withCommandName(command: string, reason: SerfError): SerfError {
-  const prefix = `${command}: `
-  const message = reason.message.startsWith(prefix) ? reason.message : prefix + reason.message
+function withCommandName(command: string, reason: SerfError, oldPrefix: string): SerfError {
+  const text = reason.message.startsWith(oldPrefix) ? reason.message.slice(oldPrefix.length) : reason.message
+  const message = `${command}: ${text}`
   const options = { ...causedBy(reason.cause), reason: reason.reason }
   if (reason instanceof ConnectionError)
     return new ConnectionError(message, reason.code, reason.address, options)

@@ -1,26 +1,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { merge, retry } from 'rxjs'
-import { type ClientOptions, createClient } from 'serfx'
+import { Connection, createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { agentKinds, stopAll } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
 import { valuesOf } from '../support/observe/values'
-import { virtualClient } from '../support/peers/virtual-client'
-
-const numbers = (count: number, first = 0) => Array.from({ length: count }, (_, index) => first + index)
-
-/** A client of an agent in memory whose queue holds each event until the spec empties it. */
-function withQueue(options: ClientOptions = {}, cluster = { members: '3', failed: '0', left: '0' }) {
-  const setUp = virtualClient(options)
-  const { agent, client } = setUp
-  const queue = { length: 0 }
-  agent.answers.set('event', () => (queue.length++, {}))
-  agent.answers.set('stats', () => ({ body: { serf: { ...cluster, event_queue: String(queue.length) } } }))
-  const send = (count: number, first = 0) =>
-    numbers(count, first).map((number) => observe(client.event(String(number))))
-  const sent = () => agent.asked('event').map(({ body }) => Number((body as { Name: string }).Name))
-  return { ...setUp, queue, send, sent }
-}
+import { numbers, withQueue } from '../support/peers/gossip-queue'
 
 it('within 100 at once and five a second, a client neither asks nor waits, whatever the queue holds', async () => {
   const { agent, clock, queue, send } = withQueue()
@@ -90,10 +75,51 @@ it('gives each waiting event its own timeout', async () => {
     expect(error).toMatchObject({
       code: 'TIMEOUT',
       notSent: true,
-      message: expect.stringMatching(/^event: /),
+      message: expect.stringMatching(/^event: no reply from/),
     })
   expect(late?.completed).toBe(true)
   expect(sent()).toEqual([...numbers(120), 125])
+})
+
+it.each<[string, (setUp: ReturnType<typeof withQueue>) => unknown]>([
+  ['a timeout', ({ clock }) => clock.pass(3_000)],
+  ['close', ({ client }) => client.close()],
+  ['a lost connection', ({ agent }) => agent.drop()],
+  ['a refusal', async ({ agent }) => agent.reply(await agent.seqOf('stats'), undefined, 'out of order')],
+])('the error of a waiting event only names event, after %s', async (_, fault) => {
+  const setUp = withQueue({ timeout: 3_000, reconnect: false })
+  setUp.agent.silent.add('stats')
+  const last = setUp.send(130).at(-1)
+  await setUp.clock.pass(0)
+  await fault(setUp)
+  await setUp.clock.pass(0)
+  expect(last?.error).toMatchObject({ message: expect.stringMatching(/^event: (?!.*stats)/), notSent: true })
+})
+
+it('the refusal gives the limits of the manual', async () => {
+  const { clock, send } = withQueue()
+  const last = send(251).at(-1)
+  await clock.pass(0)
+  expect(String(last?.error)).toContain(
+    '100 at once, and 5 kB and 50 events a second from all nodes together',
+  )
+})
+
+it('checks coalesced events too, because they push other events out', async () => {
+  const { agent, client, clock } = withQueue()
+  const events = numbers(1_000).map(() => observe(client.event('state', 'v1', { coalesce: true })))
+  await clock.pass(0)
+  expect(agent.asked('event')).toHaveLength(250)
+  expect(events.at(-1)?.error).toMatchObject({ code: 'TOO_MANY_EVENTS' })
+})
+
+it('a Connection sends all its events at once, so that none waits at the end of its block', async () => {
+  const { agent, clock, queue } = withQueue()
+  queue.length = 1_000
+  using connection = new Connection(agent.options())
+  for (const number of numbers(200)) observe(connection.event(String(number)))
+  await clock.pass(0)
+  expect(agent.commands).toEqual(numbers(200).map(() => 'event'))
 })
 
 it('sends the waiting events after a reconnect', async () => {

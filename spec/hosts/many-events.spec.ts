@@ -66,6 +66,21 @@ it.concurrent(
   },
 )
 
+it.concurrent('ten events of 400 bytes a second are not refused, although the queue fills up', async () => {
+  await using network = await startCluster(2)
+  const reader = await startReader(network.host(2))
+  const sender = network.host(1).node(`
+    import { concatMap, interval, map, takeWhile } from 'rxjs'
+    import { createClient } from 'serfx'
+    const { event, stats } = createClient()
+    const send = (page) => event('page-' + page, 'x'.repeat(400)).pipe(map(() => console.log('page-' + page)))
+    interval(100)
+      .pipe(concatMap(send), concatMap(() => stats()), takeWhile(({ serf }) => serf.event_queue < 280))
+      .subscribe()`)
+  await sender.succeeded()
+  await eventually(() => expect(pagesOf(reader).size).toBeGreaterThanOrEqual(pagesOf(sender).size * 0.98))
+})
+
 it.concurrent('purge-pages.mjs gets a large batch to another host', async () => {
   await using network = await startCluster(2)
   const reader = await startReader(network.host(2))

@@ -33,6 +33,10 @@ export class ConnectionUsers {
     return [...this.counts.keys()]
   }
 
+  countOf(name: string): number {
+    return this.counts.get(name)?.users ?? 0
+  }
+
   /**
    * Keeps the connection open, and the process alive, until the returned function is called.
    * @param name Names the user of the connection in error messages.

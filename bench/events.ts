@@ -1,0 +1,92 @@
+/**
+ * Counts how many events a client refuses, and how many of the others a node misses: `npm run bench:events`. Each row
+ * has a cluster of its own, in Linux's network namespaces. `-- --hosts 10` changes its size.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
+import { startCluster } from '../spec/support/hosts/cluster'
+
+const FLOW_SECONDS = 80
+/** In ms. Agents repair losses at their sync, every 30 s. */
+const TIME_TO_ARRIVE = 70_000
+
+/** Each is the body of a program, which has `send`, `sleep`, and `client`. */
+const flow = (perSecond: number, bytes: number, gap = '1'): string => `
+  for (let due = performance.now(), count = 0; count < ${perSecond * FLOW_SECONDS}; count++) {
+    await sleep(Math.max(0, (due += (${gap} * 1_000) / ${perSecond}) - performance.now()))
+    void send(client, ${bytes})
+  }`
+const unchecked = (body: string): string => `
+  const client = await new Promise((resolve) => connect().subscribe(resolve))
+  ${body}
+  await sleep(1_000)
+  client.close()`
+const retried = (bytes: number): string => `
+  for (let count = 0; count < 1_000; count++) while (!(await send(client, ${bytes}))) await sleep(1_000)`
+
+const SENDERS: Record<string, string> = {
+  '10 × 450 bytes a second': flow(10, 450),
+  '20 × 200 bytes a second': flow(20, 200),
+  '50 × 50 bytes a second': flow(50, 50),
+  '30 × 50 bytes a second, with random pauses': flow(30, 50, '-Math.log(1 - Math.random())'),
+  '14 × 450 bytes a second': flow(14, 450),
+  '24 × 450 bytes a second': flow(24, 450),
+  '100 × 10 bytes a second': flow(100, 10),
+  '14 × 450 bytes a second, over a Connection': unchecked(flow(14, 450)),
+  '24 × 450 bytes a second, over a Connection': unchecked(flow(24, 450)),
+  '1,000 × 10 bytes, with retries': retried(10),
+  '1,000 × 150 bytes, with retries': retried(150),
+  '1,000 × 440 bytes, with retries': retried(440),
+  '1,000 × 440 bytes at once, each from a new client':
+    'for (let count = 0; count < 1_000; count++) void send(createClient(), 440)',
+}
+
+const READER = `
+  import { createClient } from 'serfx'
+  const client = createClient()
+  client.stream('user').subscribe(({ text }) => console.log(text.trim()))
+  client.stats().subscribe(() => console.log('ready'))`
+
+const senderWith = (body: string): string => `
+  import { setTimeout as sleep } from 'node:timers/promises'
+  import { firstValueFrom } from 'rxjs'
+  import { connect, createClient } from 'serfx'
+  const client = createClient()
+  let id = 0
+  const send = ({ event }, bytes) =>
+    firstValueFrom(event('e', String(id++).padEnd(bytes - 1))).then(
+      () => (console.log('accepted'), true),
+      ({ code }) => (console.log(code), false),
+    )
+  { ${body} }`
+
+async function measure(hosts: number, title: string, body: string): Promise<void> {
+  await using network = await startCluster(hosts)
+  const readers = network.hosts
+    .slice(1)
+    .slice(-4)
+    .map((host) => host.node(READER))
+  for (const reader of readers) await reader.printed('ready')
+  const results = await network.host(1).node(senderWith(body)).succeeded(600_000)
+  const accepted = results.filter((result) => result === 'accepted').length
+  const missed = (): number => accepted - Math.min(...readers.map(({ lines }) => new Set(lines).size - 1))
+  for (const end = Date.now() + TIME_TO_ARRIVE; missed() > 0 && Date.now() < end;) await sleep(500)
+  const percent = ((100 * missed()) / accepted).toFixed(1)
+  console.log(`| ${title} | ${accepted} | ${results.length - accepted} | ${percent} % |`)
+}
+
+async function main(): Promise<void> {
+  const { values } = parseArgs({ options: { hosts: { type: 'string', default: '3' } } })
+  const hosts = Number(values.hosts)
+  console.log(
+    `| on ${hosts} hosts | accepted | refused | the worst node has missed |\n| --- | ---: | ---: | ---: |`,
+  )
+  // Clusters mostly wait, so several run at once.
+  const rows = Object.entries(SENDERS).values()
+  const work = async (): Promise<void> => {
+    for (const [title, body] of rows) await measure(hosts, title, body)
+  }
+  await Promise.all(Array.from({ length: Math.ceil(20 / hosts) }, work))
+}
+
+void main()

@@ -1,0 +1,19 @@
+import type { ClientOptions } from 'serfx'
+import { observe } from '../observe/recording'
+import { virtualClient } from './virtual-client'
+
+export const numbers = (count: number, first = 0) =>
+  Array.from({ length: count }, (_, index) => first + index)
+
+/** A client of an agent in memory whose queue holds each event until the spec empties it. */
+export function withQueue(options: ClientOptions = {}, cluster = { members: '3', failed: '0', left: '0' }) {
+  const setUp = virtualClient(options)
+  const { agent, client } = setUp
+  const queue = { length: 0 }
+  agent.answers.set('event', () => (queue.length++, {}))
+  agent.answers.set('stats', () => ({ body: { serf: { ...cluster, event_queue: String(queue.length) } } }))
+  const send = (count: number, first = 0) =>
+    numbers(count, first).map((number) => observe(client.event(String(number))))
+  const sent = () => agent.asked('event').map(({ body }) => Number((body as { Name: string }).Name))
+  return { ...setUp, queue, send, sent }
+}
