@@ -1,5 +1,14 @@
-import { type Observable, of } from 'rxjs'
-import { createClient, type EventFilter, filterMembers, ofQuery, ofUser, type Selector } from 'serfx'
+import { type Observable, of, take } from 'rxjs'
+import {
+  createClient,
+  type EventFilter,
+  filterMembers,
+  type GatherOptions,
+  ofQuery,
+  ofUser,
+  type QueryOptions,
+  type Selector,
+} from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { memberOf } from '../support/agents/member-of'
 import { queryEvent, userEvent } from '../support/observe/sample-events'
@@ -34,18 +43,68 @@ it.each<[EventFilter | EventFilter[], string]>([
   expect(() => client.stream(filter)).toThrow(advice)
 })
 
-const no = (() => Promise.resolve(false)) as never
+describe.each([
+  ['a promise', () => Promise.resolve(false), 'must not be async'],
+  ['an Observable', () => of(false), 'must not return an Observable'],
+  ['a command', () => client.ask('web', 'health'), 'must not return an Observable'],
+])('a function that returns %s', (_, test, advice) => {
+  const no = test as never
+  it.each<[string, Observable<unknown>]>([
+    ['filterMembers', of(new Map([['web', memberOf('web')]])).pipe(filterMembers(no))],
+    ['ofUser', of(userEvent('wipe')).pipe(ofUser(no))],
+    ['ofQuery', of(queryEvent('wipe')).pipe(ofQuery(no))],
+  ])('is an error for %s, and lets nothing pass', (name, selected$) => {
+    const { values, error } = observe(selected$)
+    expect([values, String(error)]).toEqual([
+      [],
+      expect.stringContaining(`TypeError: the function of ${name} ${advice}`),
+    ])
+  })
+})
 
-it.each<[string, Observable<unknown>]>([
-  ['filterMembers', of(new Map([['web', memberOf('web')]])).pipe(filterMembers(no))],
-  ['ofUser', of(userEvent('wipe')).pipe(ofUser(no))],
-  ['ofQuery', of(queryEvent('wipe')).pipe(ofQuery(no))],
-])('an async function for %s is an error, and lets nothing pass', (name, selected$) => {
-  const { values, error } = observe(selected$)
-  expect([values, String(error)]).toEqual([
-    [],
-    expect.stringContaining(`TypeError: the function of ${name} must not be async`),
-  ])
+describe.each(['query', 'gather', 'queryProgress'] as const)('%s', (method) => {
+  const ask = (options: GatherOptions & QueryOptions) => () =>
+    (client[method] as (...given: unknown[]) => unknown)('reboot', '', options)
+
+  it.each([
+    [{ filterNodes: undefined }, 'filterNodes'],
+    [{ filterTags: undefined }, 'filterTags'],
+    [{ filterNodes: undefined, filterTags: undefined }, 'filterNodes'],
+    [{ filterNodes: undefined, filterTags: {} }, 'filterNodes'],
+  ])('refuses %p, which would ask every node', (options, name) => {
+    expect(ask(options)).toThrow(TypeError)
+    expect(ask(options)).toThrow(`${name} is undefined, so every node would be asked`)
+  })
+
+  it.each([
+    { filterNodes: undefined, filterTags: { role: 'web' } },
+    { filterNodes: ['web-1'], filterTags: undefined },
+    { filterNodes: [], filterTags: undefined },
+    { filterTags: {} },
+    { filterTags: { role: /^$/, zone: /.*/ } },
+    { timeout: undefined },
+  ])('takes %p', (options) => {
+    expect(ask(options)).not.toThrow()
+  })
+
+  it.each(['', undefined])('refuses a RegExp that is made of %p', (text) => {
+    const run = ask({ filterTags: { role: new RegExp(text as string, 'i') } })
+    expect(run).toThrow(TypeError)
+    expect(run).toThrow('"role" in filterTags is an empty RegExp')
+  })
+})
+
+it.each([
+  { name: undefined, status: undefined, tags: undefined },
+  { name: new RegExp(''), tags: { role: new RegExp('') } },
+])('membersFiltered and filterMembers only read, so they take %p for any member', async (filter) => {
+  await using agent = await TestAgent.start({
+    tags: { role: 'db' },
+    members: [{ name: 'web', tags: { role: 'web' } }],
+  })
+  using own = createClient({ port: agent.port, authKey: '' })
+  expect(await valueOf(own.membersFiltered(filter))).toHaveLength(2)
+  expect((await valueOf(own.membership().pipe(filterMembers(filter), take(1)))).size).toBe(2)
 })
 
 it('a name with a * matches itself', async () => {
