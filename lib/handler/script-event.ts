@@ -72,6 +72,7 @@ export interface ScriptQueryEvent extends CommonQueryEvent, ScriptContext {
    * nothing, and the script gets no error.
    *
    * It fails with a HandlerError: `ALREADY_ANSWERED`, `ANSWER_TOO_LARGE` (over 8192 bytes) or `ANSWER_NOT_SENT`.
+   * Unless the script sends another answer, it then exits with status 1, even if it handles the error.
    * Source: serf cmd/serf/command/agent/invoke.go `invokeEventScript`, `maxBufSize`.
    */
   respond(payload?: Payload): Observable<void>

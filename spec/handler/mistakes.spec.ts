@@ -101,6 +101,34 @@ describe.each([
   })
 })
 
+describe('a script whose respond has failed', () => {
+  const runWith = (code: string) =>
+    run(`import { catchError, EMPTY, retry } from 'rxjs'
+      const fail = () => { throw new Error('s3cret') }
+      let tries = 0
+      ${code}`)
+
+  it.concurrent.each([
+    'events$.pipe(respond(fail)).subscribe({ error: console.error })',
+    'events$.pipe(respond(fail), catchError((error) => (console.log(error), EMPTY))).subscribe()',
+    "events$.pipe(respond(() => 'x'.repeat(9_000))).subscribe({ error: ({ code }) => console.error(code) })",
+    "events$.subscribe((query) => query.respond('x'.repeat(9_000)).subscribe({ error: console.error }))",
+  ])('sends no answer, although it handles the error: %s', async (code) => {
+    expect(await runWith(code)).toMatchObject({
+      answer: undefined,
+      exitStatus: 1,
+      output: expect.stringMatching(/s3cret|ANSWER_TOO_LARGE/),
+    })
+  })
+
+  it.concurrent.each([
+    "events$.pipe(respond(fail), catchError(() => events$.pipe(respond(() => 'ok')))).subscribe()",
+    "events$.pipe(respond(() => (++tries < 20 ? fail() : 'ok')), retry(20)).subscribe()",
+  ])('can still answer, and prints nothing else: %s', async (code) => {
+    expect(await runWith(code)).toMatchObject({ answer: { text: 'ok' }, exitStatus: 0 })
+  })
+})
+
 it('a later step can answer a copy of the query after onError', async () => {
   const steps = `respond(() => { throw new Error() }, { onError() {} }), respond(() => 'later')`
   const body = `import { map } from 'rxjs'\nevents$.pipe(map((query) => ({ ...query })), ${steps}).subscribe()`
