@@ -71,6 +71,25 @@ it('the stats goes behind the streams and the waiting commands, once for a conne
   expect(agent.commands).toEqual(['handshake', 'stream', 'members', 'stream', 'event', 'stats', 'stream'])
 })
 
+it('a script that a restart adds causes one warning', async () => {
+  using warnings = recordWarnings()
+  const { agent, client, clock } = virtualClient()
+  observe(client.stream('user'))
+  async function restartWith(...scripts: string[]) {
+    const event_handlers = Object.fromEntries(scripts.map((script) => [script, 'handler.sh']))
+    agent.answers.set('stats', () => ({ body: { event_handlers } }))
+    agent.drop()
+    await clock.pass(60_000)
+  }
+  await clock.pass(0)
+  await restartWith('query:other')
+  expect(warnings.messages).toEqual([])
+
+  await restartWith('user:added', 'user:second')
+  await restartWith('user:second', 'user:added') // An agent lists its scripts in any order.
+  expect(warnings.messages).toEqual([expect.stringContaining('"user:added"')])
+})
+
 it('a stats that times out is not repeated, and the stream goes on', async () => {
   const { agent, client, clock } = beside('member-reap:', { timeout: 500 })
   agent.silent.add('stats')
