@@ -27,7 +27,10 @@ export interface JobState {
   boot?: string
   /** `finished`: the exit status of the command. */
   exitstatus?: number
-  /** `finished`: the signal that ended the command. It is `SIGTERM` if it exited with 0 after `stop` or its timeout. */
+  /**
+   * `finished`: the signal that ended the command. It is also `SIGTERM` if the command exited with 0 after `stop`, its
+   * timeout, or a SIGTERM to its supervisor.
+   */
   signal?: string
   /** `finished`: whether the job was stopped because of its `timeout`. */
   timedOut?: boolean

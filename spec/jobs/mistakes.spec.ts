@@ -1,8 +1,7 @@
-import { mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdtempSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { jobControl, type AsyncJob } from 'serfx/jobs'
-import { runHandler } from 'serfx/testing'
 import { ended, JobFolder } from '../support/run/job-folder'
 import { buildEntry } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
@@ -37,27 +36,20 @@ needs('unix').it.each([
   expect(warnings).toEqual([])
 })
 
-it("the options warn of child_process's words for stdio, but not of a file named pipe", () => {
-  folder.job({ command: 'true', stdout: 'pipe', stderr: 'inherit' })
-  expect(warnings).toEqual([
-    expect.stringContaining('stderr is a path, so the job writes to a file named "inherit"'),
-  ])
+it.each([
+  ['stdout', 'inherit'],
+  ['stdout', 'ignore'],
+  ['stderr', 'inherit'],
+  ['stderr', 'ignore'],
+])("%s refuses child_process's word %s", (option, word) => {
+  const create = () => folder.job({ command: 'true', [option]: word })
+  expect(create).toThrow(TypeError)
+  expect(create).toThrow(`${option} is a path, not '${word}'`)
 })
 
-// This needs a real script, because jest's own stderr may be a terminal or a file, where serfx rightly warns.
-it('the options do not warn in the script for a query, because the warning would be part of its answer', async () => {
-  const cwd = mkdtempSync(join(packedFolder(), 'script-'))
-  writeFileSync(
-    join(cwd, 'script.mjs'),
-    `import { AsyncJob } from 'serfx/jobs'
-    new AsyncJob({ command: 'true', state: 'state.json', stdout: 'ignore' })
-    console.log('ok')`,
-  )
-  const run = (type: 'query' | 'user') =>
-    runHandler('node script.mjs', { type, name: 'backup' }, { cwd, timeout: 50_000 })
-  const [query, user] = await Promise.all([run('query'), run('user')])
-  expect(query.answer?.text).toBe('ok\n')
-  expect(user.output).toContain('stdout is a path, so the job writes to a file named "ignore"')
+it.each(['pipe', './ignore', 'inherit.log'])('stdout takes the path %s', (stdout) => {
+  expect(() => folder.job({ command: 'true', stdout })).not.toThrow()
+  expect(warnings).toEqual([])
 })
 
 it('watch refuses a callback, which it would never call', () => {
