@@ -54,7 +54,8 @@ const THEMES: Weights[] = [
   { ...ALL, ...NO_END, membership: 40, lookup: 60, member: 0, rest: 20, restart: 50, stop: 20 },
   { ...ALL, signal: 60, ask: 16, cut: 40, drop: 60 },
   { ...ALL, ...NO_END, event: 60, members: 40, tags: 20, cut: 40, drop: 40, freeze: 20 },
-  { ...ALL, burst: 12, gossip: 20, event: 60, cut: 20, freeze: 12, unsubscribe: 20 },
+  { ...ALL, burst: 12, gossip: 20, event: 60, cut: 20, freeze: 12, unsubscribe: 20, flow: 4 },
+  { event: 8, gossip: 8, flow: 2, newClients: 3, members: 2, cut: 1, stop: 1, freeze: 1, rest: 1 },
   // Without other work, nothing hides a drain that waits too long.
   { serve: 2, userQuery: 3, drain: 1 },
   { ...ALL, block: 40 },

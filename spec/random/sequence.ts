@@ -58,6 +58,7 @@ export class Sequence {
     })
     for (const step of world.plan.steps) {
       if (step.name === 'rest') await this.rest(step.variant)
+      else if (step.name === 'flow') await this.flow()
       else if (step.name in CALLS) this.call(step)
       else {
         const done = { ...CLUSTER, ...FAULTS }[step.name]?.run(world, step.variant, world.nextId())
@@ -69,6 +70,15 @@ export class Sequence {
     await this.rest(world.plan.steps.length)
     await this.end()
     process.off('warning', onWarning)
+  }
+
+  private async flow(): Promise<void> {
+    const { world } = this
+    for (let events = 0; events < 150 && !world.endingAt; events++) {
+      if (world.running('event').length >= 100) world.mayBeChecked = true // The agent gets them all at once.
+      this.call({ name: 'event', variant: 0 })
+      await sleep(20)
+    }
   }
 
   private async pause(length: number): Promise<void> {

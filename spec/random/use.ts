@@ -41,6 +41,8 @@ export interface Facts {
   filter?: string
   /** For `drain`. */
   timeout?: number | undefined
+  /** For `gather`. */
+  atLeast?: number | undefined
   /** For `tags`: the name of a tag that it sets. */
   tag?: string
   /** For `lookup` and `ask`. */

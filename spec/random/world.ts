@@ -58,8 +58,8 @@ export class World {
   /** A new object after each recovery, and `undefined` from the next fault on. */
   calm: object | undefined = {}
   hasHadFault = false
-  /** Whether the client has sent more events than the manual allows, so that events may wait for `stats`. */
-  hasHadBurst = false
+  /** Whether the process has sent more events than the manual allows, so that events may wait for `stats`. */
+  mayBeChecked = false
   /** The warnings of the process. It prints that of a script only once, so a sequence cannot expect one. */
   readonly warnings: string[] = []
   /** When the client has begun to end. */

@@ -1,5 +1,5 @@
 import { deepEqual, equal, ok } from 'node:assert/strict'
-import { type Member, type QueryResponse, SerfError } from 'serfx'
+import { type Gathered, type Member, type QueryResponse, SerfError } from 'serfx'
 import { LONGEST_EXTENSION } from '../blocks'
 import { QUERY_TIME } from '../simulated-agent'
 import type { Use } from '../use'
@@ -9,7 +9,7 @@ import { delayBehindKeepTags } from './allowances'
 import { type ManualPromise, onEitherEnd } from './promise'
 
 /** These say something about the cluster, and need no fault. */
-const VERDICTS = ['NO_MEMBER', 'NOT_ALIVE', 'NO_RESPONSE', 'ENOTFOUND', 'TOO_MANY_EVENTS']
+const VERDICTS = ['NO_MEMBER', 'NOT_ALIVE', 'NO_RESPONSE', 'ENOTFOUND', 'TOO_MANY_EVENTS', 'TOO_FEW_MEMBERS']
 export const CODES = [...VERDICTS, 'CLOSED', 'TIMEOUT', 'CONNECTION_LOST', 'ECONNREFUSED', 'ECONNRESET']
 
 /** How long a client waits for the end of a query after its deadline, in ms. */
@@ -21,13 +21,13 @@ const timeoutOf = ({ call }: Use, { plan }: World): number =>
 /** By how many ms blocks can extend a call. */
 function extensionOf(
   { began, call, commands, connections, status, tag }: Use,
-  { blocks, connectedAt, hasHadBurst }: World,
+  { blocks, connectedAt, mayBeChecked }: World,
 ): number {
   if (!blocks.anySince(began)) return 0
   const hasOwnConnection = tag !== undefined || call === 'leave'
   const hadToConnect = hasOwnConnection || status !== 'ready' || connections !== connectedAt.length
   // Once a call is overdue, each further request gets an extension too: a handshake, the key, the command itself.
-  const mayHaveAsked = hasHadBurst && ['event', 'burst'].includes(call)
+  const mayHaveAsked = mayBeChecked && ['event', 'burst'].includes(call)
   const furtherRequests = hadToConnect || mayHaveAsked || commands !== 1 ? 3 : 0
   return blocks.extensionSince(began) + furtherRequests * LONGEST_EXTENSION
 }
@@ -73,6 +73,19 @@ export const COMMAND_PROMISES: ManualPromise[] = [
           (values as Member[][]).flat().map(({ name }) => name),
           ['self'],
         )
+    },
+  },
+  {
+    says: 'If fewer alive nodes are selected, `gather` asks none, and fails with `TOO_FEW_MEMBERS`.',
+    onValue({ atLeast = 0, call, values }) {
+      if (call !== 'gather') return
+      for (const result of values as Gathered<unknown>[])
+        ok(result.values.size + result.missing.length >= atLeast, 'it has asked too few nodes')
+    },
+    onError({ atLeast = 0, error }, { changed, hasHadFault }) {
+      if (error.code !== 'TOO_FEW_MEMBERS') return
+      ok(error.notSent, 'it lacks notSent')
+      ok(atLeast > (changed.size === 0 && !hasHadFault ? 4 : 1), 'enough nodes were alive')
     },
   },
   {

@@ -1,4 +1,4 @@
-import { deepEqual, equal, ok } from 'node:assert/strict'
+import { deepEqual, equal, match, ok } from 'node:assert/strict'
 import type { ManualPromise } from './promise'
 
 /** The events of a burst, in the order in which the agents have got them. */
@@ -8,10 +8,10 @@ const indexesOf = (burst: string, ids: readonly string[]): number[] =>
 export const EVENT_PROMISES: ManualPromise[] = [
   {
     says: 'While 250 events are waiting for gossip, `event` fails with `TOO_MANY_EVENTS`, and sends nothing.',
-    onError({ error }, { agents, hasHadBurst }) {
+    onError({ error }, { agents, mayBeChecked }) {
       if (error.code !== 'TOO_MANY_EVENTS') return
       ok(error.notSent, 'it lacks notSent')
-      ok(hasHadBurst, 'it was within the limits')
+      ok(mayBeChecked, 'it was within the limits')
       ok(
         agents.some(({ wasFull }) => wasFull),
         'no queue was full',
@@ -19,6 +19,24 @@ export const EVENT_PROMISES: ManualPromise[] = [
     },
     onComplete({ call }, { agents }) {
       if (call === 'burst') ok(!agents.every(({ wasAlwaysFull }) => wasAlwaysFull), 'it was not refused')
+    },
+  },
+  {
+    says: 'The message names the command',
+    onError({ call, error }) {
+      if (call === 'event' || call === 'burst') match(error.message, /^event: (?!stats)/)
+    },
+  },
+  {
+    says: 'It checks again after each reconnect.',
+    atRest(world) {
+      const { client, connectedAt, requests } = world
+      const mayHaveWarned = requests.some(({ scripts }) => scripts.some((key) => !key.startsWith('member')))
+      if (mayHaveWarned || world.running('listen').length === 0 || client.toJSON().status !== 'ready') return
+      ok(
+        requests.some(({ command, at }) => command === 'stats' && at >= (connectedAt.at(-1) ?? 0)),
+        'it has not asked for the scripts on this connection',
+      )
     },
   },
   {

@@ -16,6 +16,7 @@ import {
   tap,
 } from 'rxjs'
 import { type MembershipOptions, parse, type QueryEvent, respond, type SerfError } from 'serfx'
+import { allowanceOfNewClients } from '../../../lib/client/running/event-allowance'
 import { NO_EVENTS } from '../../../lib/protocol/calls/events'
 import { QUERY_TIME } from '../simulated-agent'
 import type { Keeper, Server } from '../use'
@@ -36,11 +37,19 @@ export const CALLS: Steps = {
   burst: {
     weight: 1,
     run(world, _, id) {
-      world.hasHadBurst = true
+      world.mayBeChecked = true
       const events$ = range(125).pipe(mergeMap((index) => world.client.event('e', `${id}.${index}`)))
       return { source$: events$.pipe(count()), commands: 1 }
     },
   },
+  /** Other new clients of the process use up the allowance that they share for their first events. */
+  newClients: action(1, (world) => {
+    const shared = allowanceOfNewClients(world.client.toJSON().addresses.join(', '), world.clock)
+    shared.hasRoom(0)
+    for (let events = 0; events < 125; events++) shared.count(100)
+    if (!world.uses.some(({ call, ended }) => call === 'event' && ended === 'completed'))
+      world.mayBeChecked = true
+  }),
   select: {
     weight: 2,
     run: ({ client }, variant) => ({
@@ -59,10 +68,11 @@ export const CALLS: Steps = {
   },
   gather: {
     weight: 4,
-    run: ({ client }, _, id) => ({
-      source$: client.gather('ask', id, { timeout, retries: 2 }),
-      ...{ commands: 4, queries: 3, effects: 3 },
-    }),
+    run({ client }, variant, id) {
+      const atLeast = choose(variant, undefined, undefined, undefined, 0, 4, 5)
+      const source$ = client.gather('ask', id, { timeout, retries: 2, atLeast })
+      return { source$, atLeast, commands: 4, queries: 3, effects: 3 }
+    },
   },
   ask: {
     weight: 4,

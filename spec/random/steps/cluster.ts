@@ -23,6 +23,8 @@ export const CLUSTER: Steps = {
     changed.add(`m${variant % 4}`)
     for (const { test } of agents) changeMember(test, variant, id)
   }),
+  /** The sequence itself carries this out: it calls `event` 50 times a second, for longer than a burst may last. */
+  flow: action(0, () => undefined),
   /** The sequence itself carries this out: it ends all faults, and checks the promises that hold at rest. */
   rest: action(4, () => undefined),
 }
