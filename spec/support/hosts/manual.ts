@@ -23,6 +23,7 @@ const MARKS = {
   'log.mjs': '// log.mjs',
   'disk.mjs': '// disk.mjs',
   'purge-pages.mjs': '// purge-pages.mjs',
+  'migrate.mjs': '// migrate.mjs',
   'gaps.mjs': '// gaps.mjs',
   'iterate.mjs': 'function iterate(',
   'drain.mjs': '.subscribe(() => process.channel',
