@@ -8,7 +8,7 @@ import { printError } from './terminal/print-error'
 
 const [name = 'hello', payload = ''] = process.argv.slice(2)
 
-// For a state, such as the version to deploy, pass `{ coalesce: true }`: two events can arrive swapped.
+// Events can arrive swapped or come again. For a state, put a version into the payload, as docs/events.md shows.
 connect(({ event }) => event(name, payload)).subscribe({
   next: () => console.log(`sent ${name}`),
   error: printError,

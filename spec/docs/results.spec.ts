@@ -2,9 +2,11 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { filter, firstValueFrom } from 'rxjs'
 import { TestAgent } from 'serfx/testing'
+import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
-import { fromManual, replaced } from '../support/hosts/manual'
-import { observe } from '../support/observe/recording'
+import { serf } from '../support/agents/serf-command'
+import { fromManual, fromPage, replaced } from '../support/hosts/manual'
+import { listening, observe } from '../support/observe/recording'
 import { folder, save, start } from '../support/run/manual-program'
 import { needs } from '../support/run/needs'
 import { copyPackages } from '../support/run/packed'
@@ -126,6 +128,27 @@ it('newest-build.mjs skips old and repeated events', async () => {
   await deploy(agent, ...[7, 7, 5, 8].map((build) => JSON.stringify({ build })))
   await program.printed('build 8\n')
   expect(program.output.stdout).toBe('deploying build 7\ndeploying build 8\n')
+})
+
+it('newest-build.mjs keeps the newest build if older ones come again, which coalescing does not prevent', async () => {
+  await using cluster = await SerfAgent.start({ name: 'web-1' })
+  await using restarted = await SerfAgent.start({ name: 'web-2' })
+  for (const build of [1, 2]) await serf(cluster, 'event', 'deploy', JSON.stringify({ build }))
+  using connection = await opened(restarted)
+  using deploys = await listening(connection, connection.stream('user:deploy'))
+  await using program = start(restarted, save('newest-build.mjs'))
+  const payload = fromPage('events.md', /`node send\.mjs deploy '(.+?)'`/)
+  // newest-build.mjs does not say when it has connected.
+  await until('it deploys build 8', async () => {
+    await start(restarted, save('send.mjs'), 'deploy', payload).ended
+    return program.output.stdout !== ''
+  })
+
+  await firstValueFrom(connection.join(cluster.gossip, { replay: true }))
+  await until('both old builds', () => deploys.values.filter(({ text }) => text !== payload).length === 2)
+  await start(restarted, 'send.mjs', 'deploy', '{"build":9}').ended
+  await program.printed('build 9\n')
+  expect(program.output.stdout).toBe('deploying build 8\ndeploying build 9\n')
 })
 
 it('gaps.mjs prints events, and reports a gap after a restart of the agent', async () => {
@@ -274,12 +297,10 @@ it('the programs that show events and progress only deploy if the reader types t
   await start(agent, '--input-type=module', '--eval', fromManual('progress.mjs')).ended
   await start(agent, save('send.mjs')).ended
   await start(agent, 'send.mjs', 'page-changed', '/cart').ended
-  await start(agent, save('send-version.mjs'), 'v1').ended
   expect(sent.values.map(({ body }) => body)).toMatchObject([
     { Name: 'load' },
     { Name: 'hello' },
     { Name: 'page-changed', Payload: Buffer.from('/cart'), Coalesce: false },
-    { Name: 'deploy', Payload: Buffer.from('v1'), Coalesce: true },
   ])
 })
 
