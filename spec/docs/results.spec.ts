@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { pack } from 'msgpackr'
 import { filter, firstValueFrom } from 'rxjs'
-import { TestAgent } from 'serfx/testing'
+import { runHandler, TestAgent } from 'serfx/testing'
 import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { serf } from '../support/agents/serf-command'
@@ -13,7 +14,7 @@ import { copyPackages } from '../support/run/packed'
 import { until } from '../support/time/until'
 
 const root = join(__dirname, '../..')
-copyPackages(folder, ['zod'])
+copyPackages(folder, ['msgpackr', 'zod'])
 
 async function deploy(agent: TestAgent, ...payloads: string[]): Promise<void> {
   await agent.streaming('user:deploy')
@@ -168,6 +169,19 @@ it('typed.mjs tells the sender of a bad query what is wrong', async () => {
   expect((await agent.query('deploy', '{}'))?.text).toContain('invalid payload: version')
   expect((await agent.query('deploy', '{"version":"2"}'))?.text).toBe('installing 2')
   expect(program.output.stderr).toBe('')
+})
+
+it('a script with the function of payloads.md for base64 gets a last byte 0x0a', async () => {
+  const operator = fromPage('payloads.md', /There, write `(parse\(.+?\))`/)
+  const code = `import { unpack } from 'msgpackr'
+    import { events$, parse, respond } from 'serfx/handler'
+    events$.pipe(${operator}, respond(({ data }) => JSON.stringify(data))).subscribe()`
+  writeFileSync(join(folder, 'binary.mjs'), code)
+  const bytes = pack({ count: 10 })
+  expect(bytes.at(-1)).toBe(0x0a)
+  const query = { type: 'query', name: 'count', payload: bytes.toString('base64') } as const
+  const { answer } = await runHandler('node binary.mjs', query, { cwd: folder, timeout: 50_000 })
+  expect(answer?.text).toBe('{"count":10}')
 })
 
 describe.each(['refine', 'transform'])(
