@@ -3,7 +3,8 @@ import { checkString, isPattern, isPlainObject, shown, textMatcher } from '../su
 /**
  * Selects a name or the value of a tag. A string is the exact value, a list is any of its values, and a RegExp is a
  * pattern that may match anywhere. Put a value that comes from data into a list: `membersFiltered` and `filterTags`
- * refuse a string that is empty or looks like a pattern.
+ * refuse a string that looks like a pattern. They refuse an empty string even in a list. `filterMembers` takes both
+ * for values.
  */
 export type Selector = string | readonly string[] | RegExp
 
