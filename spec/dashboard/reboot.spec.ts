@@ -7,7 +7,7 @@ import { serf } from '../support/agents/serf-command'
 import { needs } from '../support/run/needs'
 import { runFolder } from '../support/run/run-folder'
 import { until } from '../support/time/until'
-import { API, connected, userEventsOf, WEB_1 } from './dashboard'
+import { API, connected, userEventsOf, WEB_1, WEB_2 } from './dashboard'
 
 const { it } = needs('unix')
 
@@ -106,3 +106,66 @@ it.concurrent(
     expect(userEventsOf(second)).toBe(1)
   },
 )
+
+/** The history of a dashboard that has seen these versions deployed. Its agent is gone. */
+async function historyWith(...versions: string[]): Promise<string> {
+  const history = newHistory()
+  await using agent = await SerfAgent.start({ name: API })
+  await using dashboard = await connected(agent, { history })
+  await deploy(dashboard, agent, ...versions)
+  return history
+}
+
+it.concurrent.each([
+  [['v1'], ['v1']],
+  [
+    ['v1', 'v2', 'v3'],
+    ['v1', 'v2', 'v3', 'v4', 'v5'],
+  ],
+])('after a reboot of the only agent, which had %j, all of %j are new', async (before, after) => {
+  const history = await historyWith(...before)
+  await using agent = await SerfAgent.start({ name: API })
+  await using dashboard = await connected(agent, { history })
+  expect(await deploy(dashboard, agent, ...after)).toEqual(after)
+  expect(userEventsOf(dashboard)).toBe(after.length)
+})
+
+it.concurrent(
+  'after a reboot of several agents, the event that reaches the stored ltime is new',
+  async () => {
+    const history = await historyWith('v1', 'v1', 'v1')
+    const agents = await startCluster({ name: API }, { name: WEB_1 })
+    await using agent = agents[0]
+    await using other = agents[1]
+    if (!agent || !other) throw new Error('no agents')
+    await using dashboard = await connected(agent, { history })
+    for (let count = 1; count <= 5; count++) expect(await deploy(dashboard, other, 'v1')).toEqual(['v1'])
+    expect(userEventsOf(dashboard)).toBe(5)
+  },
+)
+
+it.concurrent.each([
+  ['alone', []],
+  ['only with another rebooted one', [{ name: WEB_2 }]],
+])('old events are marked although a rebooted agent has sent one while it was %s', async (_, neighbours) => {
+  const history = newHistory()
+  // The rebooted agents are new ones on other ports, so that this one cannot find them before the spec joins them.
+  await using survivor = await SerfAgent.start({ name: WEB_1 })
+  await using first = await connected(survivor, { history })
+  await deploy(first, survivor, 'v1', 'v2', 'v3')
+  await first.close()
+
+  const agents = await startCluster({ name: API }, ...neighbours)
+  await using agent = agents[0]
+  await using neighbour = agents[1]
+  if (!agent) throw new Error('no agents')
+  await using second = await connected(agent, { history })
+  expect(await deploy(second, neighbour ?? agent, 'booted')).toEqual(['booted'])
+  expect(await nextRows(second, 3, () => serf(survivor, 'join', agent.gossip))).toEqual([
+    'v1 again',
+    'v2 again',
+    'v3 again',
+  ])
+  expect(await deploy(second, agent, 'v3')).toEqual(['v3'])
+  expect(userEventsOf(second)).toBe(2)
+})
