@@ -83,6 +83,62 @@ describe.each(['--auth-key-file', '--password-file'])('%s names the cause, but n
   })
 })
 
+/** Written by Apache's `htpasswd -nb OPTIONS ops made-up`. */
+const HTPASSWD_LINES = [
+  ['-B', 'ops:$2y$05$MVBdXFYfYA.XNprGiOMtv.pavS3MxM9KsHYNUr2c9/qj.D6xDU/cC'],
+  ['-B -C 10', 'ops:$2y$10$WNwaB28hZiGTMBFOPiU9vehkpbqT1fIuTrq3Mx.Y7kgdal/U8noDS'],
+  ['-m', 'ops:$apr1$WJHHHQlj$Jln2xR6DroCsEkl6XGDim/'],
+  ['-s', 'ops:{SHA}/y9FahomhSaddpr3gvExDTY48tg='],
+  ['-2', 'ops:$5$m8GzVdWt87qAT/Z1$ptunZttfwpMD/lzPIo86LSWD1u1IAiZDjI9PvmDMMZ7'],
+  [
+    '-5',
+    'ops:$6$Py0UPn9k6FzD8Gbo$29Nlhmar/t630A.DJxNJd2oExXguPCRhC8IcIfinH./9Sxqif6jwCDBwIxl97FTsj6FtpqXsyG.WIyonYYjFq1',
+  ],
+  [
+    '-5 -r 6000',
+    'ops:$6$rounds=6000$WyGE2oc2MMYD2pBc$JQowfh3Y7FdYVw49KojYkCZeQlj6TK5q2rLz0XSce3m2amy86LgEKNW4tlalJAH52hPARWY3sWD5JTzlYIhyn0',
+  ],
+  ['-d', 'ops:mkghgza5gSiZU'],
+] as const
+
+describe.each(HTPASSWD_LINES)('a line of htpasswd %s', (_, line) => {
+  it.each([
+    ['alone', `${line}\n\n`],
+    ['with a byte order mark and CRLF', `\ufeff${line}\r\n`],
+    ['among other lines', `# operators\r\n${line}\r\nguest:plain\r\n`],
+  ])('is refused as a password, %s', (_, content) => {
+    const file = fileWith(content)
+    const cause =
+      'the file has USER:HASH as htpasswd writes it, but must have only the password, in plain text'
+    expect(() => readOptions(['--password-file', file])).toThrow(
+      new Error(`--password-file ${file}: ${cause}`),
+    )
+  })
+
+  it("is accepted as the agents' key", () => {
+    expect(readOptions(['--auth-key-file', fileWith(line), '--no-login']).agent.authKey).toBe(line)
+  })
+
+  it('is an ordinary password with one character more or less, or without the user', () => {
+    for (const password of [`${line}.`, line.slice(0, -1), line.replace('ops:', '')])
+      expect(readOptions(['--password-file', fileWith(password)]).password).toBe(password)
+  })
+})
+
+it.each([
+  'ops:made-up',
+  'ops:$ecret$2024',
+  'ops:$5$a-month',
+  'ops:$apr1$fool',
+  'ops:{SHA}ron',
+  'ops:{team}word',
+  'ops:password12345',
+  'ops:made-up-words',
+  '$a$b:c$',
+])('accepts the password %s', (password) => {
+  expect(readOptions(['--password-file', fileWith(password)]).password).toBe(password)
+})
+
 it.each([
   [['--agent', 'no/where'], /--agent must be host:port/],
   [['--agent', 'http://a:7373/'], /--agent must be host:port, .* not "http:\/\/a:7373\/"/],
