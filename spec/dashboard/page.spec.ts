@@ -1,6 +1,7 @@
 // These specs run as one file, so that the page is built and the browser is started only once.
 import './page/actions'
 import './page/address'
+import './page/allow-hint'
 import './page/basics'
 import './page/contrast-themes'
 import './page/delivered-again'

@@ -1,0 +1,42 @@
+import { SerfAgent } from '../../support/agents/serf-agent'
+import { fromPage } from '../../support/hosts/manual'
+import { API, dashboardOf, member } from '../dashboard'
+import { built, open } from './browser'
+
+const HINT = 'To send queries and events, start the dashboard with --allow query,event.'
+
+it.concurrent(
+  'without actions, the page names --allow below the members, unless they fill the window',
+  async () => {
+    await using agent = await SerfAgent.start({ name: API })
+    await using dashboard = await dashboardOf(agent, { page: built() })
+    await using page = await open(dashboard.url)
+    await member(page, API).waitFor()
+    const hint = page.locator('#members + *')
+    expect(await hint.allInnerTexts()).toEqual([HINT])
+    await page.getByRole('button', { name: 'Expand Members' }).click()
+    expect(await hint.isVisible()).toBe(false)
+  },
+)
+
+it.concurrent(
+  'with actions, the page does not name --allow, even before the server has answered',
+  async () => {
+    await using agent = await SerfAgent.start({ name: API })
+    await using dashboard = await dashboardOf(agent, { page: built(), allow: ['event'] })
+    await using page = await open(dashboard.url)
+    await page.getByRole('button', { name: 'Send event' }).waitFor()
+    expect(await page.getByText(HINT).count()).toBe(0)
+
+    await page.route('**/state?*', (route) => route.fulfill({ status: 503, json: {} }))
+    await page.reload()
+    await page.getByText('does not answer (503)').waitFor()
+    expect(await page.getByText(HINT).count()).toBe(0)
+  },
+)
+
+it.concurrent("the README's command for a login allows actions", () => {
+  expect(fromPage('../examples/dashboard/README.md', /## Login .+?(serfx-dashboard .+?) ```/)).toContain(
+    '--allow query,event',
+  )
+})
