@@ -20,7 +20,7 @@ async function holdEnter(page: Page, target: Locator, button: Locator): Promise<
   // Playwright marks every `down` after the first as a repeat.
   for (let count = 0; count < 4; count++) {
     await page.keyboard.down('Enter')
-    await button.and(page.locator(':enabled')).waitFor()
+    await button.and(page.getByRole('button', { disabled: false })).waitFor()
   }
   await page.keyboard.up('Enter')
   return page.evaluate<number>('actions')
@@ -40,8 +40,9 @@ it.concurrent('holding Enter submits a form once, and pressing it again submits 
   ] as const) {
     const button = await filledForm(page, form, fields)
     const first = page.getByRole('form').locator('input, button').first()
-    const counts = [await holdEnter(page, first, button), await holdEnter(page, first, button)]
-    expect({ form, counts }).toEqual({ form, counts: [1, 1] })
+    const counts: number[] = []
+    for (const target of [first, first, button, button]) counts.push(await holdEnter(page, target, button))
+    expect({ form, counts }).toEqual({ form, counts: [1, 1, 1, 1] })
   }
 })
 
