@@ -6,8 +6,11 @@ import type { View } from './view'
 /** How many seconds the chart shows. */
 const SHOWN = 300
 
-/** The number of events in the last minutes, as bars in three colours. A grey area means that no agent answered. */
-export function chart({ rates, events, now, asOf }: View): TemplateResult {
+/**
+ * The number of events in the last minutes, as bars in three colours. A grey area has no data: no agent answered, or
+ * the dashboard has restarted since.
+ */
+export function chart({ rates, restartedAt, events, now, asOf }: View): TemplateResult {
   // The chart moves by whole bars, so that the browser has nothing to paint in between.
   const start = RATE_SECONDS * Math.ceil((asOf ?? now) / 1_000 / RATE_SECONDS) - SHOWN
   const top = roundedUp(Math.max(0, ...rates.map(({ member, user, query }) => member + user + query)))
@@ -15,6 +18,7 @@ export function chart({ rates, events, now, asOf }: View): TemplateResult {
     rates
       .map((rate) => `M${rate.second - start} ${top}v${-height(rate)}h${RATE_SECONDS - 1}v${height(rate)}`)
       .join('')
+  const beforeRestart = restartedAt === undefined ? 0 : Math.min(restartedAt / 1_000 - start, SHOWN)
   // At the edges there is no room for a time.
   const minutes = [1, 2, 3, 4, 5]
     .map((index) => 60 * Math.floor(start / 60 + index))
@@ -22,6 +26,7 @@ export function chart({ rates, events, now, asOf }: View): TemplateResult {
   return html`<figure aria-label="Events of the last 5 minutes">
     <div class="scale"><span>${numberOf(top)}</span><span>0</span></div>
     <svg viewBox="0 0 ${SHOWN} ${top}" preserveAspectRatio="none" aria-hidden="true">
+      ${beforeRestart > 0 ? svg`<rect class="away" width=${beforeRestart} height=${top} />` : nothing}
       ${events.map(({ completeUntil, at }) =>
         completeUntil === undefined
           ? nothing
