@@ -21,8 +21,8 @@ const unchecked = (body: string): string => `
   ${body}
   await sleep(1_000)
   client.close()`
-const retried = (bytes: number): string => `
-  for (let count = 0; count < 1_000; count++) while (!(await send(client, ${bytes}))) await sleep(1_000)`
+const retried = (bytes: number, events = 1_000): string => `
+  for (let count = 0; count < ${events}; count++) while (!(await send(client, ${bytes}))) await sleep(1_000)`
 
 const SENDERS: Record<string, string> = {
   '10 × 450 bytes a second': flow(10, 450),
@@ -37,6 +37,8 @@ const SENDERS: Record<string, string> = {
   '1,000 × 10 bytes, with retries': retried(10),
   '1,000 × 150 bytes, with retries': retried(150),
   '1,000 × 440 bytes, with retries': retried(440),
+  '300 × 10 bytes, with retries, from each of 4 clients': `
+    await Promise.all([1, 2, 3, 4].map(() => createClient()).map(async (client) => { ${retried(10, 300)} }))`,
   '1,000 × 440 bytes at once, each from a new client':
     'for (let count = 0; count < 1_000; count++) void send(createClient(), 440)',
 }

@@ -1,3 +1,5 @@
+import { concatMap, range, retry } from 'rxjs'
+import { after$ } from '../../lib/support/clock'
 import { observe } from '../support/observe/recording'
 import { numbers, withQueue } from '../support/peers/gossip-queue'
 
@@ -82,4 +84,21 @@ it('does not count a flood to a lone agent against a flow for more than half a m
   cluster.members = '3'
   const events = await repeat(setUp, times(10, 455), 60)
   expect(events.filter(({ completed }) => !completed)).toEqual([])
+})
+
+it('a batch that is retried after a refusal only gets five events a second into a full queue', async () => {
+  const { agent, client, clock } = withFullQueue()
+  const send = () => client.event('page').pipe(retry({ delay: () => after$(1_000, clock) }))
+  using batch = observe(range(1_000).pipe(concatMap(send)))
+  await agent.sent('stats')
+  await clock.pass(20_500)
+  expect([agent.asked('event').length, batch.ended]).toEqual([120 + 5 * 20, false])
+})
+
+it('a flow that has been refused after a burst recovers, although the queue stays full', async () => {
+  const setUp = withFullQueue()
+  await repeat(setUp, times(130, 455), 1)
+  const refused = (events: { error: unknown }[]) => events.filter(({ error }) => error).length
+  expect(refused(await repeat(setUp, times(10, 455), 31))).toBeGreaterThan(0)
+  expect(refused(await repeat(setUp, times(10, 455), 60))).toBe(0)
 })
