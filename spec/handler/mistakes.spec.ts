@@ -103,7 +103,7 @@ describe.each([
 
 describe('a script whose respond has failed', () => {
   const runWith = (code: string) =>
-    run(`import { catchError, EMPTY, retry } from 'rxjs'
+    run(`import { catchError, EMPTY, mergeMap, retry } from 'rxjs'
       const fail = () => { throw new Error('s3cret') }
       let tries = 0
       ${code}`)
@@ -113,11 +113,12 @@ describe('a script whose respond has failed', () => {
     'events$.pipe(respond(fail), catchError((error) => (console.log(error), EMPTY))).subscribe()',
     "events$.pipe(respond(() => 'x'.repeat(9_000))).subscribe({ error: ({ code }) => console.error(code) })",
     "events$.subscribe((query) => query.respond('x'.repeat(9_000)).subscribe({ error: console.error }))",
+    'events$.pipe(mergeMap((query) => query.respond({}))).subscribe({ error: console.error })',
   ])('sends no answer, although it handles the error: %s', async (code) => {
     expect(await runWith(code)).toMatchObject({
       answer: undefined,
       exitStatus: 1,
-      output: expect.stringMatching(/s3cret|ANSWER_TOO_LARGE/),
+      output: expect.stringMatching(/s3cret|ANSWER_TOO_LARGE|must be a string/),
     })
   })
 
