@@ -169,3 +169,30 @@ it.concurrent.each([
   expect(await deploy(second, agent, 'v3')).toEqual(['v3'])
   expect(userEventsOf(second)).toBe(2)
 })
+
+it.concurrent(
+  'old events are marked although the list of members has not grown since an early event',
+  async () => {
+    const history = newHistory()
+    await using survivor = await SerfAgent.start({ name: WEB_1 })
+    await using first = await connected(survivor, { history })
+    await deploy(first, survivor, 'v1', 'v2', 'v3')
+    await first.close()
+
+    const agents = await startCluster({ name: API }, { name: WEB_2 })
+    await using agent = agents[0]
+    await using neighbour = agents[1]
+    if (!agent || !neighbour) throw new Error('no agents')
+    await using second = await connected(agent, { history })
+    expect(await deploy(second, agent, 'booted')).toEqual(['booted'])
+    await Promise.all([neighbour.exited(), serf(neighbour, 'leave')])
+    await until('it has left', async () => /left/.test(await serf(agent, 'members')))
+    await serf(agent, 'force-leave', '-prune', WEB_2)
+    await until('it is gone', async () => !(await serf(agent, 'members')).includes(WEB_2))
+    expect(await nextRows(second, 3, () => serf(survivor, 'join', agent.gossip))).toEqual([
+      'v1 again',
+      'v2 again',
+      'v3 again',
+    ])
+  },
+)
