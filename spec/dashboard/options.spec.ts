@@ -98,18 +98,18 @@ const HTPASSWD_LINES = [
     '-5 -r 6000',
     'ops:$6$rounds=6000$WyGE2oc2MMYD2pBc$JQowfh3Y7FdYVw49KojYkCZeQlj6TK5q2rLz0XSce3m2amy86LgEKNW4tlalJAH52hPARWY3sWD5JTzlYIhyn0',
   ],
-  ['-d', 'ops:mkghgza5gSiZU'],
 ] as const
 
 describe.each(HTPASSWD_LINES)('a line of htpasswd %s', (_, line) => {
   it.each([
     ['alone', `${line}\n\n`],
     ['with a byte order mark and CRLF', `\ufeff${line}\r\n`],
+    ['with a comment', `${line}:Operators`],
+    ['without the user', line.replace('ops:', '')],
     ['among other lines', `# operators\r\n${line}\r\nguest:plain\r\n`],
   ])('is refused as a password, %s', (_, content) => {
     const file = fileWith(content)
-    const cause =
-      'the file has USER:HASH as htpasswd writes it, but must have only the password, in plain text'
+    const cause = 'the file has a hash from htpasswd, but must have only the password, in plain text'
     expect(() => readOptions(['--password-file', file])).toThrow(
       new Error(`--password-file ${file}: ${cause}`),
     )
@@ -119,8 +119,8 @@ describe.each(HTPASSWD_LINES)('a line of htpasswd %s', (_, line) => {
     expect(readOptions(['--auth-key-file', fileWith(line), '--no-login']).agent.authKey).toBe(line)
   })
 
-  it('is an ordinary password with one character more or less, or without the user', () => {
-    for (const password of [`${line}.`, line.slice(0, -1), line.replace('ops:', '')])
+  it('is an ordinary password with one character more or less', () => {
+    for (const password of [`${line}.`, line.slice(0, -1)])
       expect(readOptions(['--password-file', fileWith(password)]).password).toBe(password)
   })
 })
@@ -133,6 +133,7 @@ it.each([
   'ops:{SHA}ron',
   'ops:{team}word',
   'ops:password12345',
+  'serf:Dashboard2026',
   'ops:made-up-words',
   '$a$b:c$',
 ])('accepts the password %s', (password) => {
