@@ -24,7 +24,7 @@ interface WaitingEvent {
 }
 
 /** Sends events. Beyond the manual's limits, it first asks the agent whether other nodes would lose some. */
-export class EventBudget {
+export class EventSender {
   private readonly allowance: EventAllowance
   /** The events that wait for the agent's reply, in their order. */
   private readonly waiting = new Map<Subscriber<void>, WaitingEvent>()
@@ -49,13 +49,13 @@ export class EventBudget {
     )
   }
 
-  /** Only the first event of a client also counts towards this one. */
+  /** The allowance that all new clients of this address share. It only applies to a client's first event. */
   private get sharedAllowance(): EventAllowance | undefined {
     const { clock, options } = this.parts
     return this.allowance.sent === 0 ? allowanceOfNewClients(options.addressText, clock) : undefined
   }
 
-  /** The one that decides whether the next event has to wait. */
+  /** The allowance that decides whether the next event has to wait. */
   private get currentAllowance(): EventAllowance {
     return this.sharedAllowance ?? this.allowance
   }
@@ -107,7 +107,10 @@ export class EventBudget {
     )
   }
 
-  /** @param sentMeanwhile By other new clients. If these may have used up the room, the agent is asked again. */
+  /**
+   * @param sentMeanwhile How many events other new clients have sent since the agent was asked. If they have used up
+   *   the room, it is asked again.
+   */
   private onRoom(reported: number, sentMeanwhile: number): void {
     if (reported <= 0) {
       this.currentAllowance.pauseFlow()
