@@ -19,6 +19,20 @@ it.concurrent(
   },
 )
 
+it.concurrent('the option stays in one line in a narrow window', async () => {
+  await using agent = await SerfAgent.start({ name: API })
+  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using page = await open(dashboard.url)
+  await page.getByText(HINT).waitFor()
+  for (let width = 320; width <= 440; width += 10) {
+    await page.setViewportSize({ width, height: 800 })
+    const lines = await page.evaluate<number>(
+      `document.querySelector('.allow-hint span').getClientRects().length`,
+    )
+    expect({ width, lines }).toEqual({ width, lines: 1 })
+  }
+})
+
 it.concurrent(
   'with actions, the page does not name --allow, even before the server has answered',
   async () => {
