@@ -4,9 +4,10 @@ import { API, CLUSTER, dashboardOf, DB, event, filledForm, member, names } from 
 import { loginProxyOf } from '../login-proxy'
 import { built, open } from './browser'
 
-// WebKit 2.50 allows 100 calls in 10 s. Here, the spec ends that period, so that a slow machine reaches the limit too.
+// WebKit 2.50 allows 100 calls in 10 s. Here, only the last three are left, because a busy machine needs over a minute
+// for 100 keys. The spec ends the period itself.
 const LIMIT_LIKE_WEBKIT = `
-  window.callsLeft = 100
+  window.callsLeft = 3
   history.replaceState = (...args) => {
     if (callsLeft-- <= 0) throw new DOMException('more than 100 times per 10 seconds', 'SecurityError')
     History.prototype.replaceState.apply(history, args)
@@ -24,7 +25,7 @@ it.concurrent(
     await member(page, DB).waitFor()
     await page.evaluate(LIMIT_LIKE_WEBKIT)
 
-    await filter.pressSequentially('x'.repeat(105))
+    await filter.pressSequentially('xxxxx')
     await page.getByRole('button', { name: 'Clear filters' }).click()
     expect(await filter.inputValue()).toBe('')
     expect(await names(page)).toHaveLength(4)
@@ -32,7 +33,7 @@ it.concurrent(
     await filter.fill('postgres')
     const callsLeft = await page.evaluate<number>('callsLeft')
     await until('a retry has failed too', () => page.evaluate(`callsLeft < ${callsLeft}`))
-    expect(search()).toBe(`?members=${'x'.repeat(100)}`)
+    expect(search()).toBe('?members=xxx')
     await page.evaluate('callsLeft = 100')
     await until('the address has the last filter', () => search() === '?members=postgres')
   },
