@@ -104,7 +104,9 @@ it.concurrent('a low window keeps two rows of responses below a form with long v
   expect(await faultsInLowWindows(page, LISTS_BELOW_TWO_ROWS)).toEqual([])
 })
 
-it.concurrent('in a low window, the wheel reaches the end of a long error', async () => {
+// Not concurrent: all tabs share one window. If another spec shrinks it, the pointer can be outside, and Chromium then
+// scrolls the page instead of the panel.
+it('in a low window, the wheel reaches the end of a long error', async () => {
   await using agent = await SerfAgent.start({ name: API })
   await using dashboard = await dashboardOf(agent, { page: built(), allow: ['join'] })
   await using page = await open(dashboard.url, { width: 960, height: 475 })
