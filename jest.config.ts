@@ -1,7 +1,7 @@
 /** @jest-config-loader esbuild-register */
 import type { Config } from 'jest'
 
-// Node 22 and later first try to load this file themselves, and warn if it has an `import` or `export` of a value.
+// Node first tries to load this file itself, and warns if it has an `import` or `export` of a value.
 const os = process.getBuiltinModule('node:os')
 
 // `AGENTS=test` is for a machine without Serf: specs that need the real agent alone count as skipped there.
@@ -13,6 +13,9 @@ delete process.env['NODE_EXTRA_CA_CERTS']
 // These belong to the user's own agent. Specs must not reach it, and their agents would refuse its key.
 delete process.env['SERF_RPC_ADDR']
 delete process.env['SERF_RPC_AUTH']
+
+// These packages are only ES modules, which jest cannot `require` without an experimental flag of Node.
+const ES_MODULES = '(cross-spawn|fast-check|hono|path-key)'
 
 const config: Config = {
   ...(process.env['MISSING_PROGRAMS'] && {
@@ -36,7 +39,14 @@ const config: Config = {
   testMatch: ['<rootDir>/spec/**/*.spec.ts'],
   testSequencer: '<rootDir>/spec/support/run/slow-first.cjs',
   // `npm test` checks the types before it runs jest, so each file is only translated (`isolatedModules`).
-  transform: { '\\.ts$': ['ts-jest', { tsconfig: 'tsconfig.json', diagnostics: { ignoreCodes: [151002] } }] },
+  transform: {
+    '\\.ts$': ['ts-jest', { tsconfig: 'tsconfig.json', diagnostics: { ignoreCodes: [151002] } }],
+    [`/node_modules/${ES_MODULES}/.+\\.js$`]: [
+      'ts-jest',
+      { tsconfig: { allowJs: true, module: 'commonjs' } },
+    ],
+  },
+  transformIgnorePatterns: [`/node_modules/(?!${ES_MODULES}/)`],
   moduleNameMapper: {
     '^serfx$': '<rootDir>/lib/index.ts',
     '^serfx/(handler|jobs|testing)$': '<rootDir>/lib/$1/index.ts',

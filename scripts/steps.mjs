@@ -1,7 +1,7 @@
 // Runs the steps of `npm test`, and stops them at Ctrl-C and SIGTERM.
 import { spawnSync } from 'node:child_process'
 import { constants } from 'node:os'
-import spawn from 'cross-spawn'
+import { spawn } from 'cross-spawn'
 
 /** @typedef {[program: string, ...args: string[]]} Step */
 

@@ -1,5 +1,5 @@
 import { type AttributeValue, SpanStatusCode } from '@opentelemetry/api'
-import type { ReadableSpan, SpanProcessor } from '@opentelemetry/sdk-trace-base'
+import type { ReadableSpan, SpanProcessor } from '@opentelemetry/sdk-trace'
 import { printable } from '../terminal/printable'
 
 /** Prints a line for each span that ends. The processor of a real program would export it. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { TestAgent } from 'serfx/testing'
 import type { Dashboard } from '../../examples/dashboard/server/dashboard'
 import { newLines } from '../../examples/dashboard/server/log-overlap'
@@ -292,13 +292,13 @@ it.each([
   expect(newLines(previous.split(''), current.split(''))).toEqual({ lines: added.split(''), complete })
 })
 
-it('finds exactly the new lines if two visits share lines of different seconds', () => {
+it('finds exactly the new lines if two visits share lines of different seconds', async () => {
   const KEPT = 12
   // Each second has its own lines, of which many are equal.
   const logs = fc
     .array(fc.array(fc.constantFrom('a', 'a', 'b'), { minLength: 1, maxLength: 6 }), { minLength: 6 })
     .map((seconds) => seconds.flatMap((lines, second) => lines.map((line) => `${second} ${line}`)))
-  fc.assert(
+  await fc.assert(
     // No second has more than 6 lines, and at least 7 are shared.
     fc.property(logs, fc.nat(), fc.nat(KEPT - 7), (later, position, added) => {
       const log = ['start', ...later]

@@ -16,7 +16,7 @@ export async function proxyOf(
       [upstream, client],
     ] as const) {
       sockets.add(from.setNoDelay())
-      from.on('data', (chunk) => forward(chunk, to, from === client))
+      from.on('data', (chunk: Buffer) => forward(chunk, to, from === client))
       from.on('error', () => undefined).on('close', () => to.destroy())
     }
   }).listen(0, '127.0.0.1')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { from, scan, Subject, take } from 'rxjs'
 import { type Member, type MemberChange, memberChanges, type MemberStatus } from 'serfx'
 import { memberOf } from '../support/agents/member-of'
@@ -75,14 +75,14 @@ describe('memberChanges', () => {
     expect(error).toEqual(new TypeError('memberChanges follows membership(), not members()'))
   })
 
-  it('yields the newest map if all changes are applied in order, whatever happens', () => {
+  it('yields the newest map if all changes are applied in order, whatever happens', async () => {
     // Few names, so that members go, come back and change.
     const statuses: MemberStatus[] = ['alive', 'failed', 'left']
     const pool = ['a', 'b', 'c', 'd', 'e'].flatMap((name) =>
       statuses.map((status) => memberOf(name, { status })),
     )
     const history = fc.array(fc.array(fc.constantFrom(...pool)).map((members) => mapOf(...members)))
-    fc.assert(
+    await fc.assert(
       fc.property(history, (all) => {
         const applied = new Map<string, Member>()
         for (const { type, member, previous } of observe(from(all).pipe(memberChanges())).values) {

@@ -1,5 +1,5 @@
 /** `filterTags`, `membersFiltered` and `filterMembers` select the same members. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { count, firstValueFrom, of } from 'rxjs'
 import { type Connection, filterMembers, respond, type Selector } from 'serfx'
 import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
@@ -90,7 +90,7 @@ it.each(agentKinds)('all three agree on random values, lists and patterns, on $k
   const outcomes = new Set<number>()
   let round = 0
   await fc.assert(
-    fc.asyncProperty(tagAndSelector, async ([own, selector]) => {
+    fc.property(tagAndSelector, async ([own, selector]) => {
       const tags = { tag: selector }
       const name = `round-${round++}`
       await valueOf(connection.tags({ tag: own }))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Connection, type Coordinate, rtt } from 'serfx'
 import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
 import { oddNames } from '../support/agents/odd-names'
@@ -65,11 +65,11 @@ describe('rtt', () => {
     return adjusted > 0 ? adjusted : distance
   }
 
-  it("is the result of Serf's own formula", () => {
+  it("is the result of Serf's own formula", async () => {
     const seconds = fc.double({ min: 0.001, max: 1, noNaN: true })
     const vec = fc.array(seconds, { minLength: 8, maxLength: 8 })
     const coordinate = fc.record({ vec, height: seconds, adjustment: seconds, error: seconds })
-    fc.assert(
+    await fc.assert(
       fc.property(coordinate, coordinate, (a, b) =>
         expect(rtt(a, b)).toBeCloseTo(1000 * distanceTo(a, b), 6),
       ),

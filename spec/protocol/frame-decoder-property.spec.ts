@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ProtocolError } from 'serfx'
 import { observe } from '../support/observe/recording'
 import { Intake } from '../support/peers/intake'
@@ -132,8 +132,8 @@ function readable({ outcomes, refused }: Outcome): Outcome {
 }
 
 describe('any frames', () => {
-  it('come out the same however they are cut, whether shown or not', () => {
-    fc.assert(
+  it('come out the same however they are cut, whether shown or not', async () => {
+    await fc.assert(
       fc.property(conversations(1, 12), fc.array(fc.nat(4000), { maxLength: 8 }), (given, cuts) => {
         const bytes = Buffer.concat(given.frames)
         const expected = outcome(given, given.frames)
@@ -147,8 +147,8 @@ describe('any frames', () => {
     )
   })
 
-  it('are refused at the same place however they are cut when they exceed a small limit', () => {
-    fc.assert(
+  it('are refused at the same place however they are cut when they exceed a small limit', async () => {
+    await fc.assert(
       fc.property(
         conversations(1, 4),
         fc.integer({ min: 40, max: 1200 }),
@@ -183,9 +183,9 @@ describe('random bytes', () => {
       }),
   )
 
-  it('are refused or wait for more, and come to the same end however they are cut', () => {
+  it('are refused or wait for more, and come to the same end however they are cut', async () => {
     const anyOptions = fc.record({ maxFrameBytes: fc.constantFrom(undefined, 2000), observed: fc.boolean() })
-    fc.assert(
+    await fc.assert(
       fc.property(hostile, fc.array(fc.nat(400), { maxLength: 4 }), anyOptions, (given, cuts, options) => {
         const expected = readable(outcome(given, [given.bytes], options))
         for (const pieces of [cutEvery(given.bytes, 1), cutAt(given.bytes, ...cuts)])

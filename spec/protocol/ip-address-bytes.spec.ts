@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { bodyOf } from '../support/wire/read-as'
 
 const readMembers = bodyOf((connection) => connection.members())
@@ -31,8 +31,8 @@ describe('an address', () => {
     expect(text(...bytes)).toBe(expected)
   })
 
-  it('of any other 16 bytes names these bytes', () => {
-    fc.assert(
+  it('of any other 16 bytes names these bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
         fc.pre(Buffer.from(bytes).toString('hex', 0, 12) !== 'ffff'.padStart(24, '0'))
         const written = text(...bytes) ?? ''

@@ -1,12 +1,14 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { exactBytes, exactText } from '../../lib/support/exact-text'
 
 const muller = Buffer.from('M\xfcller', 'latin1')
 
 describe('text that need not be UTF-8', () => {
-  it('is itself where it is UTF-8', () => {
+  it('is itself where it is UTF-8', async () => {
     for (const text of ['', 'Müller', '日本 😀', 'a\ufffdb']) expect(exactText(Buffer.from(text))).toBe(text)
-    fc.assert(fc.property(fc.string({ unit: 'binary' }), (text) => exactText(Buffer.from(text)) === text))
+    await fc.assert(
+      fc.property(fc.string({ unit: 'binary' }), (text) => exactText(Buffer.from(text)) === text),
+    )
   })
 
   it('keeps two names two names, also beside the same name in UTF-8', () => {
@@ -17,8 +19,8 @@ describe('text that need not be UTF-8', () => {
     for (const name of names) expect(decodeURIComponent(encodeURIComponent(name))).toBe(name)
   })
 
-  it('is written as the bytes that came', () => {
-    fc.assert(
+  it('is written as the bytes that came', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (given) => {
         expect(exactBytes(exactText(Buffer.from(given)))).toEqual(Buffer.from(given))
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { from, Subject } from 'rxjs'
 import type { QueryOptions } from 'serfx'
 import { observe } from '../support/observe/recording'
@@ -67,7 +67,7 @@ describe('a query until', () => {
   })
 })
 
-it('a query until a share of the members has responded rounds their number up', () => {
+it('a query until a share of the members has responded rounds their number up', async () => {
   const responsesFor = (share: number, count: number): number => {
     const names = Array.from({ length: count }, (_, index) => `node-${index}`)
     const agent = new QueryRunner(listed(...names))
@@ -76,7 +76,7 @@ it('a query until a share of the members has responded rounds their number up', 
   }
   expect(responsesFor(1 / 3, 3)).toBe(1)
   expect(responsesFor(Number.MIN_VALUE, 10)).toBe(1)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 1_000 }), fc.integer({ min: 0, max: 1_000 }), (mille, count) => {
       expect(responsesFor(mille / 1_000, count)).toBe(Math.floor((mille * count + 999) / 1_000))
     }),

@@ -1,5 +1,5 @@
 /** A plan describes one sequence. It is plain JSON, so that a failure can print it. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ClientOptions } from 'serfx'
 import { CALLS } from './steps/calls'
 import { CLUSTER } from './steps/cluster'

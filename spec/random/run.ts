@@ -4,7 +4,7 @@
  */
 import { randomInt } from 'node:crypto'
 import { inspect, parseArgs } from 'node:util'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { freePort } from '../support/agents/free-port'
 import { turn } from '../support/time/turn'
 import { type Plan, plans } from './plan'
@@ -57,7 +57,7 @@ async function main(): Promise<number> {
   if (!values.plan) Error.stackTraceLimit = 0 // Stacks are slow, and only needed for a failure.
   startVirtualTime()
   watchProcess()
-  const property = fc.asyncProperty(arbitrary, async (plan) => {
+  const property = fc.property(arbitrary, async (plan) => {
     const failure = await play(plan)
     if (failure === undefined) return
     // On a busy machine, the time can jump before a socket is read. That can break a promise, but excuses no crash.
@@ -65,7 +65,11 @@ async function main(): Promise<number> {
     if (confirmed) throw new Error(confirmed.text)
     console.log(`This has not happened again:\n${failure.text}\n${commandFor(plan)}`)
   })
-  const { counterexample, errorInstance, numRuns: played } = await fc.check(property, { seed, numRuns })
+  const run = Promise.withResolvers<fc.RunDetails<[Plan]>>()
+  // The default plugin would throw, with a report that lacks the command.
+  const plugins = [() => ({ onAllRunsComplete: run.resolve })]
+  await fc.assert(property, { seed, numRuns, noDefaultPlugins: true, plugins })
+  const { counterexample, errorInstance, numRuns: played } = await run.promise
   if (!counterexample) {
     console.log(`All promises hold in ${played} sequences with the seed ${seed}.`)
     return 0

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { type Observable, repeat, retry, switchMap, tap } from 'rxjs'
 import { type Client, type ClientStatus, createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
@@ -298,7 +298,7 @@ describe('client', () => {
       settle,
     }
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.constantFrom(...Object.keys(acts)), { maxLength: 25 }), async (script) => {
+      fc.property(fc.array(fc.constantFrom(...Object.keys(acts)), { maxLength: 25 }), async (script) => {
         const set = virtualClient({ reconnect: { maxRetries: 3 }, heartbeat: 5_000 })
         const { client, status, agent, clock } = set
         for (const act of script) await acts[act]?.(set, client)

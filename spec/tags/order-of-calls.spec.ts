@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BehaviorSubject, concat, type Observable, Subject, switchMap } from 'rxjs'
 import { type Client, createClient, type KeepTagsOptions } from 'serfx'
 import { agentKinds, stopAll } from '../support/agents/agents'
@@ -229,7 +229,7 @@ describe('any calls of tags() and keepTags, and its later values,', () => {
 
   it('set the same tags whether or not the earlier ones were awaited', () =>
     fc.assert(
-      fc.asyncProperty(fc.array(call, { maxLength: 6 }), async (calls) => {
+      fc.property(fc.array(call, { maxLength: 6 }), async (calls) => {
         for (const awaited of [true, false]) await expectLastCallWins(calls, { awaited })
       }),
       { seed: 1, numRuns: 200 },

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { TestAgent } from 'serfx/testing'
 import { freePort } from '../support/agents/free-port'
 import { opened } from '../support/agents/opened'
@@ -97,7 +97,7 @@ afterEach(() => jest.useRealTimers())
 
 it('a test agent lists itself as alive with its own tags, and a stopped one does not stay alive', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 16, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 16, size: 'max' }), async (steps) => {
       const nodes = { a: await startNode('a'), b: await startNode('b'), c: await startNode('c') }
       const running = () => Object.values(nodes).filter(({ agent }) => agent.running)
       try {

@@ -1,5 +1,5 @@
 import type { SpawnSyncOptions, SpawnSyncReturns } from 'node:child_process'
-import spawn from 'cross-spawn'
+import { spawnSync } from 'cross-spawn'
 
 /** How long a build, npm or a whole jest may take. A busy machine needs minutes, so only a hang reaches this. */
 export const BUILD_DEADLINE = 600_000
@@ -13,7 +13,7 @@ export function runToEnd(
   { timeout = BUILD_DEADLINE, ...options }: Pick<SpawnSyncOptions, 'cwd' | 'env' | 'timeout'> = {},
 ): SpawnSyncReturns<string> {
   // With SIGTERM, Node would wait forever for a program that handles it.
-  const result = spawn.sync(program, args, { ...options, timeout, killSignal: 'SIGKILL', encoding: 'utf8' })
+  const result = spawnSync(program, args, { ...options, timeout, killSignal: 'SIGKILL', encoding: 'utf8' })
   const { error, signal, stdout, stderr } = result
   const ended = (how: string) =>
     new Error(`${program} ${args.join(' ')} was ended ${how}:\n${stdout}${stderr}`)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Packable } from './pack'
 
 /** Any text but the characters that stand for bytes that are not UTF-8: those are written as such bytes. */
