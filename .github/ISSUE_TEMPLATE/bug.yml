@@ -26,7 +26,7 @@ body:
     attributes:
       label: Versions
       description: Of serfx, rxjs, the runtime (`node --version`), and Serf (from its package or from `go version -m`, as `serf version` may be wrong).
-      placeholder: serfx 1.x.y, rxjs 7.8.2, Node 24.9.0, serf 0.9.4 of Debian 12
+      placeholder: serfx 1.x.y, rxjs 7.8.2, Node 26.15.1, serf 0.9.4 of Debian 12
     validations:
       required: true
   - type: input

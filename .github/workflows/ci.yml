@@ -15,19 +15,15 @@ concurrency:
 
 jobs:
   test:
-    name: Node ${{ matrix.node }}
+    name: Node 26
     # Pinned, because the host's AppArmor profiles also apply inside a privileged container.
     runs-on: ubuntu-24.04
     # The image has the agent that the specs run against, as Debian packages it.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       # The specs in spec/hosts make namespaces, which Docker forbids by default.
       options: --privileged
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v6
       - run: .ci/run

@@ -14,7 +14,7 @@ jobs:
     # Pinned, because the host's AppArmor profiles also apply inside a privileged container.
     runs-on: ubuntu-24.04
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The specs in spec/hosts make namespaces, which Docker forbids by default.
       options: --privileged
     timeout-minutes: 30

@@ -27,10 +27,10 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version: '1.27'
           # The cache needs a go.mod, which this repository does not have.
           cache: false
       # setup-go has added Go's folder for programs to the PATH.

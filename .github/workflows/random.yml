@@ -11,7 +11,7 @@ permissions:
 jobs:
   random:
     runs-on: ubuntu-latest
-    container: node:24-bookworm
+    container: node:26-bookworm
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6

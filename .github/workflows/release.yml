@@ -22,7 +22,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - name: Refuse a tag that is not the package's version
         run: |
           version=$(node -p 'require("./package.json").version')
@@ -58,10 +58,10 @@ jobs:
       - name: Ask npm for its registry
         id: registry
         run: echo "url=$(npm config get registry)" >> "$GITHUB_OUTPUT"
-      # Trusted publishing needs npm 11.5.1 or later, which comes with Node 24.
+      # Trusted publishing needs npm 11.5.1 or later, which comes with Node 26.
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
           registry-url: ${{ steps.registry.outputs.url }}
       - uses: actions/download-artifact@v8
         with:
