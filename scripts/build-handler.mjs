@@ -47,7 +47,7 @@ export async function bundleHandler(folder) {
     bundle: true,
     platform: 'node',
     format: 'cjs',
-    target: 'node20.19',
+    target: 'node26',
     // esbuild can remove unused code only from ES modules, and by default it would take the CommonJS files of rxjs.
     alias: { rxjs: join(rxjs, 'dist/esm/index.js') },
     plugins: [shareErrors, connectToOtherRxjs],

@@ -26,7 +26,7 @@ export async function buildModules(folder) {
     splitting: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20.19',
+    target: 'node26',
     packages: 'external',
     minifyWhitespace: true,
     plugins: [importInsteadOfRequire, msgpackrInside, supervisorInside],

@@ -18,7 +18,7 @@ async function bundled(format) {
     bundle: true,
     platform: 'node',
     format,
-    target: 'node20.19',
+    target: 'node26',
     minify: true,
     // With `Function`, msgpackr would compile code for some records at run time.
     define: { Function: 'undefined' },

@@ -11,7 +11,7 @@ function bundled() {
     bundle: true,
     platform: 'node',
     format: 'cjs',
-    target: 'node20.19',
+    target: 'node26',
     minify: true,
     metafile: true,
     write: false,
@@ -41,4 +41,4 @@ export const supervisorInside = {
   },
 }
 
-if (process.argv[1] === import.meta.filename) process.stdout.write(bundled())
+if (import.meta.main) process.stdout.write(bundled())

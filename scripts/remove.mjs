@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs'
 
 /**
  * Deletes a file or a folder, if it exists. It asks Node to retry, because on Windows a virus scanner may have a new
- * file open. Node 24 does not retry after "permission denied" there (nodejs/node issue 64016).
+ * file open.
  * @param {string} path
  */
 export function remove(path) {

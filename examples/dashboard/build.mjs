@@ -1,10 +1,9 @@
 // Builds the server in one file, the page, and the licences of what is inside, into dist/ or the folder that is given.
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import { build } from 'esbuild'
 
-const HERE = dirname(fileURLToPath(import.meta.url))
+const HERE = import.meta.dirname
 const ROOT = join(HERE, '../..')
 const DIST = process.argv[2] ?? join(HERE, 'dist')
 
@@ -22,7 +21,7 @@ const server = await build({
   // It has the paths by which the sources find serfx.
   tsconfig: join(ROOT, 'tsconfig.json'),
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   // An optional package of msgpackr.
   external: ['msgpackr-extract'],
 })

@@ -45,7 +45,7 @@ const commands = tracingChannel<CommandTrace>('serfx:command')
 const connections = channel('serfx:connection')
 const gaps = channel('serfx:gap')
 
-/** Whether anybody traces commands. `commands.hasSubscribers` does not exist in Bun, nor in Node before 20.13. */
+/** Whether anybody traces commands. `commands.hasSubscribers` does not exist in Bun. */
 const listening = (): boolean =>
   commands.start.hasSubscribers ||
   commands.end.hasSubscribers ||

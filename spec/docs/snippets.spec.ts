@@ -66,8 +66,8 @@ test(
   'all programs have right types, as strict as their language allows',
   () => {
     const options = {
-      target: 'es2022',
-      lib: ['es2023', 'esnext.disposable'],
+      target: 'es2025',
+      lib: ['es2025', 'esnext.disposable'],
       module: 'node20',
       types: ['node', 'jest'],
       strict: true,

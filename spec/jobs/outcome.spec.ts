@@ -5,7 +5,6 @@ import { bootId, processesOf } from '../../lib/jobs/processes'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
 import { becomes, ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
-import { PERMISSION_FLAG } from '../support/run/permission-flag'
 import { endProcess, isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
 
@@ -108,7 +107,7 @@ describe('the end of the command is recorded', () => {
         console.log(job.state().status, job.reap())
       }, 20)`
     const rights = ['--allow-fs-read=*', `--allow-fs-write=${folder.path}/`, '--allow-child-process']
-    const flags = [PERMISSION_FLAG, '--no-warnings', ...rights]
+    const flags = ['--permission', '--no-warnings', ...rights]
     const args = [...flags, '-e', script, '--', file, folder.at('state.json')]
     const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 50_000 })
     expect(stdout + stderr).toBe('success\nfinished success\n')

@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { becomes, JobFolder } from '../support/run/job-folder'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
-import { PERMISSION_FLAG } from '../support/run/permission-flag'
 
 // This is about access to /proc, and to the descriptors that it lists.
 const { it, describe } = needs('linux')
@@ -18,7 +17,7 @@ describe.each([
     const options = folder.options({ command: 'echo result; exit 2', stdout: folder.at('out') })
     copyFileSync(join(FIXTURES, 'steps.cjs'), folder.at('steps.cjs'))
     const rights = [`--allow-fs-read=${folder.path}`, `--allow-fs-write=${folder.path}`, ...moreRights]
-    const node = [process.execPath, PERMISSION_FLAG, '--no-warnings', '--allow-child-process', ...rights]
+    const node = [process.execPath, '--permission', '--no-warnings', '--allow-child-process', ...rights]
     const handler = [...node, folder.at('steps.cjs'), buildEntry(folder.path).file, JSON.stringify(options)]
     // The handler has a file open, as it does under flock.
     const ask = (...words: string[]): unknown =>

@@ -26,7 +26,7 @@ async function tailAfter(options: Parameters<typeof start>[0]): Promise<string> 
 
 const framesOf = (answer: string): string[] => answer.split('\n').filter((line) => /^\s+at /.test(line))
 
-/** Code that defines `step0` to `step30`, each of which calls the next. Node 24 would shorten a recursion by itself. */
+/** Code that defines `step0` to `step30`, each of which calls the next. Node would shorten a recursion by itself. */
 const stepsTo = (last: string): string =>
   Array.from({ length: 30 }, (_, step) => `const step${step} = () => step${step + 1}(); `).join('') +
   `const step30 = () => ${last}`

@@ -3,7 +3,6 @@ import { BUILD_SPEC_TIMEOUT, runToEnd } from '../support/run/run-to-end'
 
 jest.setTimeout(BUILD_SPEC_TIMEOUT)
 
-// Only Node 22 and later can fail here, because Node 20 does not try to load TypeScript itself.
 it('jest loads its configuration without a warning', () => {
   const args = ['node_modules/jest/bin/jest.js', '--showConfig']
   const result = runToEnd(process.execPath, args, { cwd: join(__dirname, '../..') })

@@ -21,15 +21,13 @@ function prepareWith(version: string) {
   return npm(['run', '--silent', 'preprepare'], join(__dirname, '../..'), variables)
 }
 
-it.each(['12.22.9', '18.19.1', '20.10.0'])(
+it.each(['12.22.9', '18.19.1', '25.9.0'])(
   'npm ci fails under Node %s, and names the Node that it needs',
   (version) => {
-    expect(() => prepareWith(version)).toThrow(
-      `needs Node 20 (from 20.19), or 22.3 or later. This is v${version}.`,
-    )
+    expect(() => prepareWith(version)).toThrow(`needs Node 26 or later. This is v${version}.`)
   },
 )
 
-it.each(['20.11.0', '20.19.0', '22.3.0', '100.0.0'])('npm ci accepts Node %s', (version) => {
+it.each(['26.0.0', '100.0.0'])('npm ci accepts Node %s', (version) => {
   expect(prepareWith(version).stderr).toBe('')
 })

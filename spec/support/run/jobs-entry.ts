@@ -13,7 +13,7 @@ export function buildEntry(folder: string): { file: string; loads: string[] } {
     entryPoints: ['dist/jobs/index.js'],
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     external: ['rxjs'],
     outfile: file,
     metafile: true,

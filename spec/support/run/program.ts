@@ -101,7 +101,7 @@ function bundled(file: string): string {
       entryPoints: [`examples/${file}`],
       bundle: true,
       platform: 'node',
-      target: 'node20.19',
+      target: 'node26',
       outfile,
     })
   return outfile
