@@ -1,4 +1,4 @@
-import { type AttributeValue, SpanStatusCode } from '@opentelemetry/api'
+import { SpanStatusCode } from '@opentelemetry/api'
 import type { ReadableSpan, SpanProcessor } from '@opentelemetry/sdk-trace'
 import { printable } from '../terminal/printable'
 
@@ -26,6 +26,6 @@ export class SpanPrinter implements SpanProcessor {
   }
 }
 
-function outcomeText(value: AttributeValue | undefined): string {
-  return value === undefined ? 'ended' : String(value)
+function outcomeText(value: unknown): string {
+  return typeof value === 'string' ? value : 'ended'
 }

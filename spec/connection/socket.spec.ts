@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { Duplex } from 'node:stream'
 import { mkdtempSync, rmSync } from 'node:fs'
-import net, { type AddressInfo, createConnection, createServer, type Server, type Socket } from 'node:net'
+import net, { type AddressInfo, createConnection, createServer, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect as tlsConnect, createServer as createTlsServer } from 'node:tls'
@@ -138,7 +138,7 @@ describe('the option socket', () => {
     // On Windows, Node uses named pipes in their place.
     const path = join(process.platform === 'win32' ? '\\\\?\\pipe' : '', folder, 'agent.sock')
     const accepted: Socket[] = []
-    const server: Server = createServer((socket) => {
+    const server = createServer((socket) => {
       accepted.push(socket)
       socket.on('error', () => undefined)
       socket.once('data', () => socket.write(header(1)))

@@ -164,6 +164,7 @@ it.each<[unknown[]]>([[[]], [[{}]], [[5, jest.fn()]], [['all', jest.fn()]], [[{ 
 
 it.each<[dns.LookupOptions, number[]]>([
   [{ order: 'ipv4first' }, [4, 6]],
+  // eslint-disable-next-line @typescript-eslint/no-deprecated -- Node's own `lookup` still follows it
   [{ verbatim: false }, [4, 6]],
   [{ order: 'ipv6first' }, [6, 4]],
 ])('lookup with %j sorts by family', async (options, families) => {

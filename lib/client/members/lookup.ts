@@ -48,6 +48,7 @@ function checkAsNodeDoes(given: readonly unknown[]): void {
 }
 
 /** Applies the options `family` (0 selects both), `order` and `verbatim`, and returns the addresses as Node does. */
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- Node's own `lookup` still follows `verbatim`
 function selected(addresses: string[], { family, order, verbatim }: dns.LookupOptions): dns.LookupAddress[] {
   const wanted = Number(String(family ?? 0).replace('IPv', ''))
   const found = addresses

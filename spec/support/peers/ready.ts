@@ -17,7 +17,7 @@ export function timedConnection(options: ConnectionOptions, clock: Clock): Conne
 }
 
 /** A connection that has shaken hands with a peer in memory. The handshake had seq 1. */
-export async function ready(more: ConnectionOptions = {}, clock: Clock = systemClock): Promise<Ready> {
+export async function ready(more: ConnectionOptions = {}, clock = systemClock): Promise<Ready> {
   const peer = Peer.greeting()
   const connection = timedConnection(peer.options(more), clock)
   await valueOf(connection.handshake())

@@ -9,7 +9,7 @@ export function textUpTo(maxLength: number): fc.Arbitrary<string> {
 const anyKey = fc.oneof(textUpTo(40), fc.constantFrom('__proto__', 'Name', 'Seq', ''))
 
 /** Any value that MessagePack without extensions can carry, as a message of limited size. */
-export const anyMessage: fc.Arbitrary<Packable> = fc.letrec<{ value: Packable }>((tie) => ({
+export const anyMessage = fc.letrec<{ value: Packable }>((tie) => ({
   value: fc.oneof(
     { depthSize: 'small', withCrossShrink: true },
     textUpTo(300),
@@ -22,7 +22,7 @@ export const anyMessage: fc.Arbitrary<Packable> = fc.letrec<{ value: Packable }>
   ),
 })).value
 
-export const anyText: fc.Arbitrary<string> = textUpTo(60)
+export const anyText = textUpTo(60)
 
 const anyTags = fc.dictionary(fc.oneof(anyText, fc.constant('__proto__')), anyText, { maxKeys: 4 })
 
