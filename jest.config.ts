@@ -41,10 +41,8 @@ const config: Config = {
   // `npm test` checks the types before it runs jest, so each file is only translated (`isolatedModules`).
   transform: {
     '\\.ts$': ['ts-jest', { tsconfig: 'tsconfig.json', diagnostics: { ignoreCodes: [151002] } }],
-    [`/node_modules/${ES_MODULES}/.+\\.js$`]: [
-      'ts-jest',
-      { tsconfig: { allowJs: true, module: 'commonjs' } },
-    ],
+    // On Windows, jest adapts `/` in the other patterns, but not in these.
+    [`node_modules.${ES_MODULES}.+\\.js$`]: ['ts-jest', { tsconfig: { allowJs: true, module: 'commonjs' } }],
   },
   transformIgnorePatterns: [`/node_modules/(?!${ES_MODULES}/)`],
   moduleNameMapper: {
