@@ -41,7 +41,7 @@ const config: Config = {
   // `npm test` checks the types before it runs jest, so each file is only translated (`isolatedModules`).
   transform: {
     '\\.ts$': ['ts-jest', { tsconfig: 'tsconfig.json', diagnostics: { ignoreCodes: [151002] } }],
-    // On Windows, jest adapts `/` in the other patterns, but not in these.
+    // The first `.` stands for `/`, because jest does not turn that into `\` for Windows here.
     [`node_modules.${ES_MODULES}.+\\.js$`]: ['ts-jest', { tsconfig: { allowJs: true, module: 'commonjs' } }],
   },
   transformIgnorePatterns: [`/node_modules/(?!${ES_MODULES}/)`],
