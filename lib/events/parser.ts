@@ -5,7 +5,7 @@ import { invalidPayload } from './invalid-payload'
 
 /** What a parser reads: a user event, a query or a response. */
 export interface Message {
-  payload: Buffer
+  payload: Buffer<ArrayBuffer>
   readonly text: string
 }
 
