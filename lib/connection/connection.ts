@@ -18,7 +18,7 @@ import { CONNECTION_DEFAULTS, type ConnectionOptions, resolveOptions } from './c
  * A single connection to an agent, which opens when you subscribe to the first command. Send `handshake()` first, then
  * `auth()` if the agent requires a key, then your commands, and call `close()` at the end. Once it has ended, it does
  * not connect again. `connect()` does the first steps for you, and `createClient()` also reconnects.
- * @throws TypeError or RangeError for invalid options.
+ * @throws TypeError or RangeError for invalid options; SerfError `UNSUPPORTED_PLATFORM` before Node 26.
  * @example
  * const connection = new Connection()
  * concat(connection.handshake(), connection.members()).subscribe({
