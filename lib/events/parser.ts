@@ -1,6 +1,6 @@
 /** Reads the payload of a message with a schema or a function, for `parse`, `gather` and `ask`. */
 import type { SerfError } from '../errors'
-import { shown } from '../support/arguments'
+import { hasProperty, shown } from '../support/arguments'
 import { invalidPayload } from './invalid-payload'
 
 /** What a parser reads: a user event, a query or a response. */
@@ -72,7 +72,7 @@ export function readerOf<M extends Message>(
   )
 }
 
-const isSchema = (parser: unknown): parser is StandardSchema<unknown> => '~standard' in Object(parser)
+const isSchema = (parser: unknown): parser is StandardSchema<unknown> => hasProperty(parser, '~standard')
 
 /** A script that answers with `echo` sends a newline, so white space counts as an empty payload. */
 const jsonIn = ({ text }: Message): unknown => (text.trim() === '' ? undefined : JSON.parse(text))
