@@ -18,6 +18,27 @@ updates:
       prefix: fix
       include: scope
 
+  # All other libraries, in one pull request.
+  - package-ecosystem: npm
+    directory: /
+    # Dependabot refuses two rules for one folder, unless their target-branch differs (dependabot-core, issue 1778).
+    target-branch: main
+    schedule:
+      interval: monthly
+    groups:
+      libraries:
+        patterns: ['*']
+    ignore:
+      - dependency-name: msgpackr
+      - dependency-name: rxjs
+      # The tools that use the compiler's API need version 6.
+      - dependency-name: typescript
+        update-types: ['version-update:semver-major']
+    versioning-strategy: increase-if-necessary
+    commit-message:
+      prefix: build
+      include: scope
+
   - package-ecosystem: github-actions
     directory: /
     schedule:

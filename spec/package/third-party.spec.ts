@@ -41,8 +41,9 @@ it('the package has the text of the Apache License, to which the notices refer',
   expect(oneLine(readFileSync(join(shipped, 'LICENSE'), 'utf8'))).toMatch(/^Apache License Version 2\.0/)
 })
 
-it('Dependabot watches every library that is copied into the package', () => {
-  const config = readFileSync(join(root, '.github/dependabot.yml'), 'utf8')
-  const watched = Array.from(config.matchAll(/dependency-name: (\S+)/g), ([, name]) => name)
+it('each week, Dependabot looks at every library that is copied into the package', () => {
+  const rules = readFileSync(join(root, '.github/dependabot.yml'), 'utf8').split('- package-ecosystem:')
+  const weekly = rules.find((rule) => rule.includes('interval: weekly')) ?? ''
+  const watched = Array.from(weekly.matchAll(/dependency-name: (\S+)/g), ([, name]) => name)
   expect(new Set(watched)).toEqual(new Set(copies.map(({ name }) => name)))
 })
