@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { publishReplay, refCount } from 'rxjs'
 import { connect, createClient } from 'serfx'
 import { TestAgent } from 'serfx/testing'
+import { freePort } from '../support/agents/free-port'
 import { observe } from '../support/observe/recording'
 import { failureOf } from '../support/observe/failure'
 import { valueOf } from '../support/observe/values'
@@ -58,6 +59,19 @@ it.concurrent.each([
   [
     'is subscribed just before process.exit',
     "client.event('a').subscribe(); await client.close(); process.exit(0)",
+    ['event'],
+  ],
+  [
+    'fails at once after a rejected key, just before process.exit',
+    `const { event, stats } = createClient({ authKey: 'wrong' })
+     await firstValueFrom(stats()).catch(String)
+     event('a').subscribe()
+     process.exit(0)`,
+    ['event'],
+  ],
+  [
+    'fails at once in the option socket, just before process.exit',
+    "createClient({ socket() { throw 'no certificate' } }).event('a').subscribe(); process.exit(0)",
     ['event'],
   ],
   ['is connect with a callback', 'connect({}, (error, connection) => {})', ['connect']],
@@ -136,6 +150,17 @@ it.concurrent.each([
 ])('a command that waits for its turn causes no warning: %s', async (_, body) => {
   expect(await run(body)).toEqual({ status: 0, warned: [], events: 0 })
 })
+
+it.concurrent.each(["event('a')", "tags({ role: 'web' })"])(
+  '%s causes no warning if it was awaited, and the connection was refused',
+  async (command) => {
+    const body = `
+      const down = createClient({ host: '127.0.0.1', port: ${await freePort()} })
+      const code = await firstValueFrom(down.${command}).catch(({ code }) => code)
+      process.exit(code === 'ECONNREFUSED' ? 0 : 1)`
+    expect(await run(body)).toEqual({ status: 0, warned: [], events: 0 })
+  },
+)
 
 it.concurrent.each(['process.exit()', 'setImmediate(process.exit)'])(
   'a connected program sends an event right before %s',
