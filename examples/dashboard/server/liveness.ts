@@ -24,7 +24,7 @@ const SILENT_SECONDS = 4
 const MAX_BACKLOG = 10_000
 /** For how long that limit is lifted after a prune, in ms. The events that were held back then come all at once. */
 const CATCH_UP = 60_000
-/** As in lib/connection/socket.ts. By default, Node tries each address of a host name for only 250 ms. */
+/** As in lib/connection/socket.ts. By default, Node tries each address of a host name for only 500 ms. */
 const SOCKET_OPTIONS = { noDelay: true, autoSelectFamilyAttemptTimeout: 1_500 }
 
 export interface WatchedSocket {
