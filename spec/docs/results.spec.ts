@@ -123,6 +123,24 @@ it('the signal ends a loop over iterate that waits for an event, and its stream'
   expect(await program.ended).toEqual({ status: 0, stdout: 'v1\nended\n', stderr: '' })
 })
 
+it('after an abort, that loop does not handle the events that wait', async () => {
+  const loop = replaced(fromManual('iterate.mjs'), 'AbortSignal.timeout(500)', 'controller.signal')
+  const code = `const controller = new AbortController()
+    const arrived = Promise.withResolvers()
+    ${replaced(loop, 'console.log(event.text)', 'console.log(event.text); await arrived.promise; controller.abort()')}`
+  const watch =
+    "events$.subscribe(({ text }) => text === 'v3' && setImmediate(arrived.resolve))\nconst signal ="
+  await using agent = await TestAgent.start()
+  await using program = start(
+    agent,
+    '--input-type=module',
+    '--eval',
+    `${replaced(code, 'const signal =', watch)}\nprocess.exit()`,
+  )
+  await deploy(agent, 'v1', 'v2', 'v3')
+  expect(await program.ended).toEqual({ status: 0, stdout: 'v1\n', stderr: '' })
+})
+
 it('newest-build.mjs skips old and repeated events', async () => {
   await using agent = await TestAgent.start()
   await using program = start(agent, save('newest-build.mjs'))
