@@ -81,6 +81,21 @@ it.concurrent('ten events of 400 bytes a second are not refused, although the qu
   await eventually(() => expect(pagesOf(reader).size).toBeGreaterThanOrEqual(pagesOf(sender).size * 0.98))
 })
 
+it.concurrent(
+  'four senders that each keep to the limit are refused, because together they do not',
+  async () => {
+    await using network = await startCluster(2)
+    const sender = `
+    import { setTimeout as sleep } from 'node:timers/promises'
+    import { createClient } from 'serfx'
+    const { event } = createClient()
+    for (let due = performance.now(); ; await sleep(Math.max(0, (due += 25) - performance.now())))
+      event('page', String(Math.random())).subscribe({ error: ({ code }) => console.log(code) })`
+    const senders = [1, 2, 3, 4].map(() => network.host(1).node(sender))
+    await eventually(() => expect(senders.flatMap(({ lines }) => lines)).toContain('TOO_MANY_EVENTS'))
+  },
+)
+
 it.concurrent('purge-pages.mjs gets a large batch to another host', async () => {
   await using network = await startCluster(2)
   const reader = await startReader(network.host(2))

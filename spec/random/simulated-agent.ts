@@ -19,6 +19,9 @@ export class SimulatedAgent {
   wasAlwaysFull = true
   /** How many events wait for gossip. */
   eventQueue = 0
+  /** Its Lamport clock for events, and by how much other senders advance it with each event of the client. */
+  private eventTime = 1
+  eventsOfOthers = 0
 
   private constructor(readonly test: TestAgent) {
     test.requests$.subscribe((request) => this.beforeRequest(request))
@@ -70,9 +73,11 @@ export class SimulatedAgent {
   private beforeRequest({ command }: ReceivedRequest): void {
     const fault = this.test.faults.every('*')
     if (now() < this.frozenUntil) fault.delay(this.frozenUntil - now())
+    if (command === 'event') this.eventTime += 1 + this.eventsOfOthers
     if (command !== 'stats') return
     const event_handlers = Object.fromEntries(this.scripts.map((key) => [key, 'handler.sh']))
-    const serf = { members: '4', failed: '0', left: '0', event_queue: String(this.eventQueue) }
+    const events = { event_queue: String(this.eventQueue), event_time: String(this.eventTime) }
+    const serf = { members: '4', failed: '0', left: '0', ...events }
     this.wasFull ||= this.eventQueue >= 250
     this.wasAlwaysFull &&= this.eventQueue >= 250
     fault.reply({ error: '', body: { agent: { name: 'self' }, serf, tags: this.tags, event_handlers } })

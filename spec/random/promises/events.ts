@@ -22,6 +22,15 @@ export const EVENT_PROMISES: ManualPromise[] = [
     },
   },
   {
+    says: "After every 20 events, it reads the agent's Lamport clock",
+    atEnd({ blocks, hasHadFault, mayBeChecked, plan, requests }) {
+      const countOf = (name: string): number => requests.filter(({ command }) => command === name).length
+      const hasWholeFlow = plan.steps.some(({ name }) => name === 'flow') && countOf('event') >= 150
+      if (hasWholeFlow && !hasHadFault && !mayBeChecked && !blocks.anySince(0))
+        ok(countOf('stats') >= 5, 'a flow has not read the clock')
+    },
+  },
+  {
     says: 'The message names the command',
     onError({ call, error }) {
       if (call === 'event' || call === 'burst') match(error.message, /^event: (?!stats)/)

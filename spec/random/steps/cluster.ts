@@ -19,6 +19,12 @@ export const CLUSTER: Steps = {
   gossip: action(2, ({ agents }, variant) => {
     for (const agent of agents) agent.eventQueue = choose(variant, 250, 0, 247)
   }),
+  /** Other programs send events through the same agents. A flow reads that from `stats`. */
+  otherSenders: action(0, (world, variant) => {
+    const eventsOfOthers = choose(variant, 3, 0, 10)
+    if (eventsOfOthers > 0) world.mayBeChecked = true
+    for (const agent of world.agents) agent.eventsOfOthers = eventsOfOthers
+  }),
   member: action(10, ({ agents, changed }, variant, id) => {
     changed.add(`m${variant % 4}`)
     for (const { test } of agents) changeMember(test, variant, id)

@@ -1,0 +1,148 @@
+import * as fc from 'fast-check'
+import { EventTraffic } from '../../lib/client/running/event-traffic'
+import { numbers, withQueue } from '../support/peers/gossip-queue'
+import { turn } from '../support/time/turn'
+
+/** A client whose agent has a full queue, so that every event which is checked is refused. */
+function withFullQueue() {
+  const setUp = withQueue()
+  const { clock, queue, send } = setUp
+  queue.length = 1_000
+  /** In each round, this client and the others send so many events. Resolves to how many of its own have failed. */
+  async function refusedIn(rounds: number, { own = 5, others = 0, pause = 100 } = {}): Promise<number> {
+    const events = []
+    for (let round = 0; round < rounds; round++) {
+      queue.ltime += others
+      events.push(...send(own))
+      await turn()
+      await clock.step(pause)
+    }
+    return events.filter(({ completed }) => !completed).length
+  }
+  return { ...setUp, refusedIn }
+}
+
+it("a flow reads the agent's clock with its 41st event, and then after every 20", async () => {
+  const { agent, refusedIn } = withFullQueue()
+  await refusedIn(20)
+  const commands = agent.commands.filter((command) => command !== 'handshake')
+  const eventsBefore = commands.flatMap((command, index) => (command === 'stats' ? [index] : []))
+  expect(eventsBefore.map((index, earlierReadings) => index - earlierReadings)).toEqual([40, 60, 80])
+})
+
+it('a sender of five events a second never reads it', async () => {
+  const { agent, refusedIn } = withFullQueue()
+  await refusedIn(300, { own: 1, others: 50, pause: 200 })
+  expect(agent.asked('stats')).toHaveLength(0)
+})
+
+it('a flow within the limit is refused if all senders together exceed it', async () => {
+  expect(await withFullQueue().refusedIn(50, { others: 0 })).toBe(0)
+  expect(await withFullQueue().refusedIn(50, { others: 10 })).toBeGreaterThan(0)
+})
+
+it('it is not refused while the queue has room', async () => {
+  const { queue, refusedIn } = withFullQueue()
+  for (let seconds = 0; seconds < 20; seconds++) {
+    queue.length = 0
+    expect(await refusedIn(10, { others: 10 })).toBe(0)
+  }
+})
+
+it('a service with 20 events a second is not refused beside a batch', async () => {
+  expect(await withFullQueue().refusedIn(600, { own: 2, others: 10 })).toBe(0)
+})
+
+it('three senders of lumps are not refused if they keep to the limit together', async () => {
+  const { clock, refusedIn } = withFullQueue()
+  for (let lump = 0; lump < 20; lump++) {
+    expect(await refusedIn(6, { own: 10, others: 23, pause: 0 })).toBe(0)
+    await clock.step(4_000)
+  }
+})
+
+it("another sender's single burst does not end a flow", async () => {
+  const { queue, refusedIn } = withFullQueue()
+  await refusedIn(50)
+  queue.ltime += 400
+  expect(await refusedIn(100)).toBe(0)
+})
+
+it('a jump of the clock counts for nothing, even if the others are ahead', async () => {
+  const { queue, refusedIn } = withFullQueue()
+  await refusedIn(50)
+  await refusedIn(12, { others: 15 })
+  queue.ltime += 5_000
+  expect(await refusedIn(100)).toBe(0)
+})
+
+it.each([{ error: 'out of order' }, { body: { serf: { event_time: 'soon' } } }])(
+  'the reply %j to a reading fails no event',
+  async (answer) => {
+    const { agent, refusedIn } = withFullQueue()
+    agent.answers.set('stats', () => answer)
+    expect(await refusedIn(100)).toBe(0)
+    expect(agent.asked('stats')).toHaveLength(23)
+  },
+)
+
+it('the reading ends with its event, so it keeps no process alive while the agent is down', async () => {
+  const { agent, client, clock, refusedIn } = withFullQueue()
+  await refusedIn(8)
+  agent.refusing = true
+  agent.drop()
+  await clock.pass(0)
+  const event = client.event('the 41st').subscribe()
+  await clock.pass(0)
+  expect(clock.due({ held: true })).not.toEqual([])
+  event.unsubscribe()
+  await clock.pass(0)
+  expect(clock.due({ held: true })).toEqual([])
+})
+
+it('for a single sender, nothing changes but those requests', async () => {
+  const phase = fc.record({
+    rounds: fc.integer({ min: 1, max: 60 }),
+    events: fc.oneof(fc.integer({ min: 1, max: 19 }), fc.constantFrom(1, 5, 20, 100)),
+    bytes: fc.constantFrom(0, 50, 450),
+    pause: fc.oneof(fc.nat(400), fc.constantFrom(0, 20, 100, 2_000, 31_000)),
+    queued: fc.constantFrom(0, 200, 1_000),
+  })
+  type Phases = (typeof phase extends fc.Arbitrary<infer Phase> ? Phase : never)[]
+  let readings = 0
+
+  /** When each event has ended, and how; the order in which the agent has got them; and how often it was asked. */
+  async function play(phases: Phases) {
+    const { agent, client, clock, queue, sent } = withQueue()
+    const ends: string[] = []
+    let id = 0
+    for (const { rounds, events, bytes, pause, queued } of phases)
+      for (let round = 0; round < rounds; round++) {
+        queue.length = queued
+        for (const name of numbers(events).map(() => String(id++)))
+          client.event(name, 'x'.repeat(bytes)).subscribe({
+            complete: () => ends.push(`${name} sent at ${clock.now()}`),
+            error: () => ends.push(`${name} refused at ${clock.now()}`),
+          })
+        while (ends.length < id) await turn()
+        await clock.step(pause)
+      }
+    client.close()
+    return { ends, sent: sent(), stats: agent.asked('stats').length }
+  }
+
+  await fc.assert(
+    fc.asyncProperty(fc.array(phase, { minLength: 1, maxLength: 6 }), async (phases) => {
+      const reading = jest.spyOn(EventTraffic.prototype, 'readIfDue')
+      const withReadings = await play(phases)
+      const count = reading.mock.results.filter(({ value }) => value !== undefined).length
+      reading.mockReturnValue(undefined)
+      const without = await play(phases)
+      reading.mockRestore()
+      readings += count
+      expect(withReadings).toEqual({ ...without, stats: without.stats + count })
+    }),
+    { numRuns: 60 },
+  )
+  expect(readings).toBeGreaterThan(60)
+})
