@@ -3,11 +3,16 @@ import type { Action, ShownMember } from '../state'
 import { act, ignoreHeldEnter, isBusy, type Request } from './act'
 import { countOf } from './text'
 
+const FORCE_LEAVE_HINT = html`<small>
+  To force it to leave or prune it, start the dashboard with <span class="option">--allow force-leave</span>.
+</small>`
+
 /** The buttons of an open member. */
 export function memberActions(member: ShownMember, allow: readonly Action[]): unknown {
   const { name, status } = member
   if (status === 'unknown') return dismissButton([member], allow)
-  if (!allow.includes('force-leave') || (status !== 'failed' && status !== 'left')) return nothing
+  if (!allow.includes('force-leave')) return status === 'failed' ? FORCE_LEAVE_HINT : nothing
+  if (status !== 'failed' && status !== 'left') return nothing
   const forceLeave = button('Force leave', {
     action: 'force-leave',
     body: { node: name, status, prune: false },

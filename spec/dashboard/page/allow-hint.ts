@@ -1,6 +1,7 @@
+import { TestAgent } from 'serfx/testing'
 import { SerfAgent } from '../../support/agents/serf-agent'
 import { fromPage } from '../../support/hosts/manual'
-import { API, dashboardOf, member } from '../dashboard'
+import { API, DB, dashboardOf, member } from '../dashboard'
 import { built, open } from './browser'
 
 const HINT = 'To send queries and events, start the dashboard with --allow query,event.'
@@ -46,6 +47,26 @@ it.concurrent(
     await page.reload()
     await page.getByText('does not answer (503)').waitFor()
     expect(await page.getByText(HINT).count()).toBe(0)
+  },
+)
+
+it.concurrent.each([
+  [[], 1],
+  [['force-leave'], 0],
+] as const)(
+  'with the actions %j, a failed member names --allow force-leave %i times',
+  async (allow, count) => {
+    await using agent = await TestAgent.start({ name: API, members: [{ name: DB }] })
+    await using dashboard = await dashboardOf(agent, { page: built(), allow })
+    await using page = await open(dashboard.url)
+    const hint = page.getByText('start the dashboard with --allow force-leave.')
+    await member(page, DB).click()
+    await page.locator('.member .more').waitFor()
+    expect(await hint.count()).toBe(0)
+    agent.fail(DB)
+    await member(page, DB, 'failed').waitFor()
+    expect(await hint.count()).toBe(count)
+    expect(await page.getByRole('button', { name: 'Force leave' }).count()).toBe(1 - count)
   },
 )
 
