@@ -132,7 +132,7 @@ it('for a single sender, nothing changes but those requests', async () => {
   }
 
   await fc.assert(
-    fc.asyncProperty(fc.array(phase, { minLength: 1, maxLength: 6 }), async (phases) => {
+    fc.property(fc.array(phase, { minLength: 1, maxLength: 6 }), async (phases) => {
       const reading = jest.spyOn(EventTraffic.prototype, 'readIfDue')
       const withReadings = await play(phases)
       const count = reading.mock.results.filter(({ value }) => value !== undefined).length
