@@ -121,7 +121,7 @@ describe('a process that is too busy to read', () => {
     const { host, port } = agent
     using client = createClient({ host, port, authKey: '', heartbeat: 1_000 })
     const status = observe(client.status$)
-    observe(client.stream())
+    observe(client.stream('user'))
     await until('it is ready', () => status.values.at(-1) === 'ready')
     for (let round = 0; round < 2; round++) {
       await busy(2_400)

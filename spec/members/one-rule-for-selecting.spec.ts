@@ -54,7 +54,7 @@ describe.each(agentKinds)('in a cluster of $kind,', ({ startCluster }) => {
     // The agents apply the patterns of a `query`, while `gather` also has to work out whom to wait for.
     const query$ = connection.query('who', '', { filterTags: tags, timeout: 1_000 })
     expect((await allAnswersOf(names.length, query$)).map(({ from }) => from).sort()).toEqual(names)
-    const options = { filterTags: tags, timeout: 4_000, retries: 3 }
+    const options = { filterTags: tags, timeout: 4_000, retries: 3, atLeast: 0 }
     const { values, missing } = await valueOf(connection.gather('who', '', options))
     expect([[...values.keys()], missing]).toEqual([names, []])
     expect(await listedBy(connection, tags)).toEqual(names)
