@@ -53,6 +53,7 @@ it("needs a password or --no-login with the agents' key", () => {
   expect(readOptions([...key, '--no-login'])).toMatchObject({
     agent: { authKey: 'key' },
     password: undefined,
+    noLogin: true,
   })
   expect(readOptions([...key, '--password-file', fileWith('word')])).toMatchObject({
     agent: { authKey: 'key' },
