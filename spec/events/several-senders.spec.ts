@@ -53,11 +53,28 @@ it('a service with 20 events a second is not refused beside a batch', async () =
   expect(await withFullQueue().refusedIn(600, { own: 2, others: 10 })).toBe(0)
 })
 
+it.each([40, 60, 100])('nor is one that sends them in lumps of %i', async (size) => {
+  const { clock, queue, refusedIn } = withFullQueue()
+  for (let lump = 0; lump < 20; lump++) {
+    expect(await refusedIn(size / 10, { own: 10, pause: 0 })).toBe(0)
+    queue.ltime += 5 * size
+    await clock.step(50 * size)
+  }
+})
+
+it('a worker that has been idle since its last batch counts the others as soon as a new one does', async () => {
+  const [fresh, idle] = [withFullQueue(), withFullQueue()]
+  await idle.refusedIn(20)
+  await idle.clock.step(60_000)
+  expect(await idle.refusedIn(50, { others: 15 })).toBe(await fresh.refusedIn(50, { others: 15 }))
+})
+
 it('three senders of lumps are not refused if they keep to the limit together', async () => {
   const { clock, refusedIn } = withFullQueue()
   for (let lump = 0; lump < 20; lump++) {
-    expect(await refusedIn(6, { own: 10, others: 23, pause: 0 })).toBe(0)
-    await clock.step(4_000)
+    // This one sends 60 every 2 s, and the other two 80 each every 8 s.
+    expect(await refusedIn(6, { own: 10, others: lump % 4 === 3 ? 27 : 0, pause: 0 })).toBe(0)
+    await clock.step(2_000)
   }
 })
 

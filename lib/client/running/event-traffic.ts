@@ -8,6 +8,10 @@ import type { OperationParts } from './operation'
 const READ_AFTER = 20
 /** A sender that needs more ms for those events is not the cause of a flood, and must not be refused because of one. */
 const FAST_WITHIN = 700
+/** A slow sender may send lumps. So it saves the time of its pauses, up to that of 100 events. */
+const MOST_SAVED = 5 * FAST_WITHIN
+/** After a pause of this many ms, the burst covers such a lump. A sender then begins anew, without saved time. */
+const IDLE_AFTER = 20_000
 /** One reading adds at most this many ms, so that another sender's single burst does not count as a flood. */
 const LARGEST_STEP = 1_500
 /** A step of more ms is no traffic: a restarted agent has rejoined, and has taken over the clock of its cluster. */
@@ -19,8 +23,11 @@ const JUMP = 10_000
  * Source: serf/serf.go, `UserEvent` and `handleUserEvent`.
  */
 export class EventTraffic {
-  /** The latest reading. `backlog` is how many ms gossip needs for the events of all senders, going by their number. */
-  private latest = { at: 0, ltime: Infinity, backlog: 0 }
+  private latest = { at: -Infinity, ltime: Infinity }
+  /** How many ms gossip needs for the events of all senders, going by their number. */
+  private backlog = 0
+  /** How many ms this sender is behind the pace of a fast one. */
+  private saved = 0
 
   constructor(
     private readonly parts: OperationParts,
@@ -28,7 +35,7 @@ export class EventTraffic {
     private readonly allowance: EventAllowance,
   ) {}
 
-  /** Called before each event is sent. Returns the reading, if it has begun one. No event waits for it or fails with it. */
+  /** Called before each event. Returns the reading, if it has begun one. No event waits for it or fails with it. */
   readIfDue(): Subscription | undefined {
     const { allowance, dispatcher, parts } = this
     if (allowance.sent % READ_AFTER !== 0) return undefined
@@ -44,13 +51,16 @@ export class EventTraffic {
 
   /** @param at When the agent was asked for its `ltime`. */
   private count(ltime: number, at: number): void {
-    const previous = this.latest
-    const elapsed = at - previous.at
-    const excess = (ltime - previous.ltime) / EVENTS_PER_MS - elapsed
-    const total = excess > JUMP ? 0 : previous.backlog + Math.min(LARGEST_STEP, excess)
-    const backlog = Math.min(LONGEST_BACKLOG, Math.max(0, total))
-    this.latest = { at, ltime, backlog }
+    const elapsed = at - this.latest.at
+    const excess = (ltime - this.latest.ltime) / EVENTS_PER_MS - elapsed
+    this.latest = { at, ltime }
+    this.backlog = excess > JUMP ? 0 : limited(this.backlog + Math.min(LARGEST_STEP, excess), LONGEST_BACKLOG)
+    const wasIdle = elapsed > IDLE_AFTER
+    this.saved = wasIdle ? 0 : limited(this.saved + elapsed - FAST_WITHIN, MOST_SAVED)
+    const isFast = !wasIdle && this.saved === 0
     // The other senders may be ahead of the limit too, just like this one.
-    if (elapsed <= FAST_WITHIN) this.allowance.raiseBacklogTo(backlog - FLOW_AT_ONCE, at)
+    if (isFast) this.allowance.raiseBacklogTo(this.backlog - FLOW_AT_ONCE, at)
   }
 }
+
+const limited = (value: number, most: number): number => Math.min(most, Math.max(0, value))
