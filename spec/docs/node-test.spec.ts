@@ -18,7 +18,7 @@ async function runTest(body: string): Promise<string> {
   return (await promisify(execFile)(process.execPath, args, { cwd: packedFolder(), timeout: 50_000 })).stdout
 }
 
-it.each(['', "{ apis: ['setTimeout', 'setInterval', 'Date'] }"])(
+it.each(['', '{ now: Date.now() }', "{ apis: ['setTimeout', 'setInterval', 'Date'] }"])(
   "with the manual's clock, a command times out exactly when mock.timers.enable(%s) says",
   async (options) => {
     const output = await runTest(`
