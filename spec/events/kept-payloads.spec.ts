@@ -20,7 +20,7 @@ it.each([1, 64, 65, 400])('a payload of %i bytes that is kept holds no other mem
   expect(held).toEqual([size, size, size])
 })
 
-it('in a flood, each payload keeps its bytes when the socket reuses its buffer', () => {
+it("in a flood, payloads share Node's pool, and keep their bytes when the socket reuses its buffer", () => {
   using intake = new Intake()
   const events = observe(intake.connection.stream('user'))
   const payloads = Array.from({ length: 200 }, (_, index) => Buffer.alloc(300, index))
@@ -29,4 +29,5 @@ it('in a flood, each payload keeps its bytes when the socket reuses its buffer',
   intake.read(chunk)
   chunk.fill(0)
   expect(events.values.map(({ payload }) => payload)).toEqual(payloads)
+  expect(new Set(events.values.map(({ payload }) => payload.buffer)).size).toBeLessThan(10)
 })

@@ -93,6 +93,24 @@ it('a jump of the clock counts for nothing, even if the others are ahead', async
   expect(await refusedIn(100)).toBe(0)
 })
 
+it.each([
+  ['refuses a flow if the agent reports it at once', 0, true],
+  ['is over if the agent reports it only 3 s later', 3_000, false],
+])('a flood of other senders %s', async (_, delay, isRefused) => {
+  const { agent, clock, queue, refusedIn, send } = withFullQueue()
+  await refusedIn(49)
+  await refusedIn(11, { others: 30 })
+  for (const command of ['stats', 'event']) agent.silent.add(command)
+  send(1)
+  await clock.step(delay)
+  agent.silent.clear()
+  const [reading, event] = [agent.asked('stats').at(-1), agent.asked('event').at(-1)]
+  reading?.connection.reply(reading.seq, { serf: { event_time: String(queue.ltime) } })
+  event?.connection.reply(event.seq)
+  await turn()
+  expect((await refusedIn(20)) > 0).toBe(isRefused)
+})
+
 it.each([{ error: 'out of order' }, { body: { serf: { event_time: 'soon' } } }])(
   'the reply %j to a reading fails no event',
   async (answer) => {
