@@ -1,6 +1,6 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- RxJS 7 has no other way than `lift` to follow a `pipe` */
-import { Observable, type Operator, type Subscription } from 'rxjs'
-import { type MethodCall, onAwaited, onCreated, onSubscribed } from './unsent'
+import { Observable, type Observer, type Operator, type Subscription } from 'rxjs'
+import { type MethodCall, onAwaited, onCreated, onNoErrorCallback, onSubscribed } from './unsent'
 
 /**
  * An Observable that behaves exactly like its source, but notices if it is never subscribed, as in
@@ -35,6 +35,7 @@ export class Command<T> extends Observable<T> {
 
   override subscribe(next?: unknown, error?: unknown, complete?: unknown): Subscription {
     onSubscribed(this.call)
+    if (!error && !(next as Partial<Observer<T>> | null | undefined)?.error) onNoErrorCallback(this.call)
     // eslint-disable-next-line rxjs-x/prefer-observer -- it passes on whichever form the caller has used
     return this.source$.subscribe(next as never, error as never, complete as never)
   }

@@ -125,6 +125,20 @@ export function expectLaterWrite(command: string): () => void {
 
 export const onWritten = (command: string): void => void state().unwritten.delete(command)
 
+/** The methods whose commands the program has subscribed to without an `error` callback. */
+const unhandled = new Set<string>()
+
+export const onNoErrorCallback = ({ method }: MethodCall): void => void unhandled.add(method)
+
+/**
+ * Called when connecting has failed, which Node can report within the first turn. A program that gets this error needs
+ * no warning. Without a callback, RxJS only throws it from a timer, and `process.exit` can come first.
+ * Source: RxJS, internal/util/reportUnhandledError.ts.
+ */
+export function onConnectFailed(command: string): void {
+  if (!unhandled.has(methodOf(command))) onWritten(command)
+}
+
 export const writeAtExit = (): Set<() => void> => state().writeAtExit
 
 const awaited = (method: string): string =>

@@ -162,6 +162,24 @@ it.concurrent.each(["event('a')", "tags({ role: 'web' })"])(
   },
 )
 
+// Other systems can report the refusal in a later turn.
+needs('linux').it.concurrent.each([
+  ['subscribe()', ['event']],
+  ['subscribe(() => {})', ['event']],
+  ['subscribe({ complete() {} })', ['event']],
+  ['pipe(timeout(9_000)).subscribe()', ['event']],
+  ['subscribe({ error() {} })', []],
+  ['subscribe(null, () => {})', []],
+])('a refused event with %s, and then a drain and process.exit, warns of %j', async (ending, warned) => {
+  const body = `
+    const { timeout } = await import('rxjs')
+    const down = createClient({ host: '127.0.0.1', port: ${await freePort()} })
+    down.event('a').${ending}
+    await firstValueFrom(down.drain())
+    process.exit(0)`
+  expect(await run(body)).toEqual({ status: 0, warned, events: 0 })
+})
+
 it.concurrent.each(['process.exit()', 'setImmediate(process.exit)'])(
   'a connected program sends an event right before %s',
   async (exit) => {
