@@ -32,7 +32,6 @@ it('tsc compiles a copy with the settings of the README, and finds nothing that 
   const settings = Array.from(readme.matchAll(/`("\w+": [^`]+)`/g), ([, setting]) => setting)
   const compilerOptions = {
     ...(JSON.parse(`{ ${settings.join(', ')} }`) as object),
-    module: 'nodenext',
     outDir: 'out',
     erasableSyntaxOnly: true,
     verbatimModuleSyntax: true,
