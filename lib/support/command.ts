@@ -1,5 +1,6 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- RxJS 7 has no other way than `lift` to follow a `pipe` */
-import { Observable, type Observer, type Operator, type Subscription } from 'rxjs'
+import { Observable, type Operator, type Subscription } from 'rxjs'
+import { hasErrorCallback } from './error-callback'
 import { type MethodCall, onAwaited, onCreated, onNoErrorCallback, onSubscribed } from './unsent'
 
 /**
@@ -35,7 +36,7 @@ export class Command<T> extends Observable<T> {
 
   override subscribe(next?: unknown, error?: unknown, complete?: unknown): Subscription {
     onSubscribed(this.call)
-    if (!error && !(next as Partial<Observer<T>> | null | undefined)?.error) onNoErrorCallback(this.call)
+    if (!error && !hasErrorCallback(next)) onNoErrorCallback(this.call)
     // eslint-disable-next-line rxjs-x/prefer-observer -- it passes on whichever form the caller has used
     return this.source$.subscribe(next as never, error as never, complete as never)
   }

@@ -180,6 +180,28 @@ needs('linux').it.concurrent.each([
   expect(await run(body)).toEqual({ status: 0, warned, events: 0 })
 })
 
+needs('linux').describe.each([
+  ["merge(down.tags({ state: 'stopped' }), down.event('a'))", ['tags', 'event']],
+  ["concat(down.event('a'), down.event('b'))", ['event']],
+  ["of('a', 'b').pipe(mergeMap((name) => down.event(name)))", ['event']],
+  ["of('a', 'b').pipe(concatMap((name) => down.event(name).pipe(map(String))))", ['event']],
+])('if %s is refused, and the program drains and exits', (batch, warned) => {
+  it.concurrent.each([
+    ['batch$.subscribe()', warned],
+    ['batch$.subscribe({ error() {} })', []],
+    ['await lastValueFrom(batch$).catch(String)', []],
+  ])('%s warns of %j', async (subscribe, expected) => {
+    const body = `
+      const { concatMap, merge } = await import('rxjs')
+      const down = createClient({ host: '127.0.0.1', port: ${await freePort()} })
+      const batch$ = ${batch}
+      ${subscribe}
+      await firstValueFrom(down.drain())
+      process.exit(0)`
+    expect(await run(body)).toEqual({ status: 0, warned: expected, events: 0 })
+  })
+})
+
 it.concurrent.each(['process.exit()', 'setImmediate(process.exit)'])(
   'a connected program sends an event right before %s',
   async (exit) => {
