@@ -10,7 +10,7 @@ const MAX_STDIN_BYTES = 32 * 1024 * 1024
 export type StdinSource = Payload | AsyncIterable<Payload>
 
 /** Reads a source to its end. */
-export async function readSource(source: StdinSource): Promise<Buffer<ArrayBuffer>> {
+export async function readSource(source: StdinSource): Promise<Buffer> {
   const pieces: Buffer[] = []
   let size = 0
   for await (const piece of isPayload(source) ? [source] : source) {
@@ -26,11 +26,10 @@ export async function readSource(source: StdinSource): Promise<Buffer<ArrayBuffe
   return Buffer.concat(pieces)
 }
 
-let processInput: Promise<Buffer<ArrayBuffer>> | undefined
+let processInput: Promise<Buffer> | undefined
 
 /** Reads the stdin of the process to its end. Later calls return the same bytes. */
-export const readProcessStdin = (): Promise<Buffer<ArrayBuffer>> =>
-  (processInput ??= readSource(stdinPieces()))
+export const readProcessStdin = (): Promise<Buffer> => (processInput ??= readSource(stdinPieces()))
 
 /** Reads file descriptor 0 with calls that block, because the first use of `process.stdin` takes some 10 ms. */
 async function* stdinPieces(): AsyncGenerator<Buffer> {
