@@ -105,17 +105,10 @@ describe('the function of respond', () => {
     return stdout.read()
   }
 
-  it.each<[string, () => unknown, string]>([
-    ['a Subscription', () => NEVER.subscribe(), ADVICE],
-    [
-      '[object Date]',
-      () => new Date(),
-      'Write JSON.stringify(value), or Readable.from(generator()) for all values of a generator',
-    ],
-  ])('fails with what to return if it returns %s', async (named, result, advice) => {
-    await expect(answerOf(result)).rejects.toStrictEqual(
+  it('fails with what to return if it returns a Subscription', async () => {
+    await expect(answerOf(() => NEVER.subscribe())).rejects.toStrictEqual(
       new TypeError(
-        `the function of respond must return a string, a Uint8Array, a promise or an Observable, not ${named}. ${advice}`,
+        `the function of respond must return a string, a Uint8Array, a promise or an Observable, not a Subscription. ${ADVICE}`,
       ),
     )
   })

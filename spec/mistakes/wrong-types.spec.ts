@@ -1,8 +1,11 @@
 import { Socket } from 'node:net'
+import { Readable } from 'node:stream'
+import { of } from 'rxjs'
 import { createClient, parse, respond } from 'serfx'
 import { AsyncJob } from 'serfx/jobs'
 import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
+import { thrown } from '../support/observe/thrown'
 
 it.each<[string, () => unknown, string]>([
   [
@@ -23,6 +26,31 @@ it.each<[string, () => unknown, string]>([
 ])('%s is a TypeError that names the mistake', (_what, call, message) => {
   expect(call).toThrow(TypeError)
   expect(call).toThrow(message)
+})
+
+it.each<[string, unknown, string]>([
+  ['an object', { version: 2 }, 'write JSON.stringify(value)'],
+  ['a list', ['api'], 'write JSON.stringify(value)'],
+  ['a number', 7, 'write JSON.stringify(value)'],
+  ['an ArrayBuffer', new ArrayBuffer(4), 'write new Uint8Array(value)'],
+  ['a promise', Promise.resolve('v2'), 'await it first'],
+  ["a library's promise", { then: () => undefined }, 'await it first'],
+  ['a Map', new Map([['version', 2]]), 'convert it to text or bytes first'],
+  ['a Blob', new Blob(['v2']), 'convert it to text or bytes first'],
+  ['a DataView', new DataView(new ArrayBuffer(4)), 'convert it to text or bytes first'],
+  ['an Error', new Error('disk full'), 'convert it to text or bytes first'],
+  ['a stream', Readable.from(['v2']), 'convert it to text or bytes first'],
+  ['an Observable', of('v2'), 'convert it to text or bytes first'],
+])('%s as a payload is a TypeError whose advice keeps the contents', (_what, payload, advice) => {
+  using client = createClient()
+  for (const send of [client.event, client.query]) {
+    const error = thrown(() => send('deploy', payload as never))
+    expect(String(error).split(': ')).toEqual([
+      'TypeError',
+      expect.stringMatching(/^a payload must be/),
+      advice,
+    ])
+  }
 })
 
 it('an object as the answer of respond is a TypeError that suggests JSON.stringify', async () => {

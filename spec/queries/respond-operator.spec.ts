@@ -108,18 +108,27 @@ describe('respond', () => {
     await expect(lastValueFrom(answered$)).rejects.toThrow(`must be a string or a Uint8Array, not ${named}`)
   })
 
-  it.each<[string, () => unknown]>([
-    ['a list', () => ['api', 'cron']],
-    ['a list of one', () => ['api']],
-    ['a Set', () => new Set(['api'])],
-    ['an iterator', () => ['api'].values()],
-    ['an async generator', () => generated('api')],
-    ['an object like an array', () => Object.create({ length: 1, 0: 'api' }) as unknown],
-  ])('refuses %s, instead of sending its first value', async (_, project) => {
+  const [AS_JSON, AS_STREAM] = [
+    'write JSON.stringify(value)',
+    'write Readable.from(value) to send all its values',
+  ]
+
+  it.each<[string, () => unknown, string]>([
+    ['a list', () => ['api', 'cron'], AS_JSON],
+    ['a list of one', () => ['api'], AS_JSON],
+    ['a Date', () => new Date(), AS_JSON],
+    ['a Set', () => new Set(['api']), 'convert it to text or bytes first'],
+    ['an ArrayBuffer', () => new ArrayBuffer(4), 'write new Uint8Array(value)'],
+    ['an iterator', () => ['api'].values(), AS_STREAM],
+    ['an async generator', () => generated('api'), AS_STREAM],
+    ['an object like an array', () => Object.create({ length: 1, 0: 'api' }) as unknown, AS_JSON],
+  ])('refuses %s, instead of sending a part, and says what to write', async (_, project, advice) => {
     const { sent, error } = await answer(project as () => string)
-    expect([sent, String(error)]).toEqual([
-      [],
-      expect.stringMatching(/^TypeError: .*JSON\.stringify.*Readable\.from/),
+    expect(sent).toEqual([])
+    expect(String(error).split(': ')).toEqual([
+      'TypeError',
+      expect.stringMatching(/^the function of respond must/),
+      advice,
     ])
   })
 
