@@ -39,6 +39,14 @@ it("a handler that Node's permission model allows to read /proc starts a job, sh
   expect(ask('tail', 'reap')).toEqual([expect.stringMatching(/^result\n/), 'success'])
 })
 
+it('a handler that may not use the folder of the state names the flag, without advice about that folder', async () => {
+  await using other = new JobFolder()
+  const ask = handlerOf(other.options({ command: 'true' }), '--allow-fs-read=/proc')
+  expect(ask('start')).toEqual([
+    expect.stringMatching(/^failed: the state file cannot be created: .*--allow-fs-read[^.]*\.\s*$/),
+  ])
+})
+
 describe('a handler that may not read /proc', () => {
   it('starts no job, and names the flag', () => {
     const ask = handlerOf(folder.options({ command: 'true' }))
