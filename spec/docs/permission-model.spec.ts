@@ -1,10 +1,11 @@
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runHandler, TestAgent } from 'serfx/testing'
 import { askOnce } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { fromManual, fromPage, replaced } from '../support/hosts/manual'
-import { JobFolder } from '../support/run/job-folder'
+import { JobFolder, runs } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { packedFolder } from '../support/run/packed'
 import { quote } from '../support/run/quote'
@@ -84,4 +85,14 @@ it('with the flags of the manual, an agent controls a job, and no answer has a w
   expect(await ask('stop')).toBe('success')
   await until('the end of the job', async () => (await state()).status === 'finished')
   expect(await ask('reap')).toBe('success')
+})
+
+it("with the flags of the manual, a job does not keep its script's lock", async () => {
+  await using folder = new JobFolder()
+  const options = folder.options({ command: ['sleep', '300'] })
+  const code = `import { AsyncJob } from 'serfx/jobs'\nnew AsyncJob(${JSON.stringify(options)}).start()`
+  const command = commandOf(code, ['a \\[job', 'the folders'], { '/var/lib/backup': folder.path })
+  execFileSync('bash', ['-c', `( flock 200; ${command} ) 200>lock`], { cwd: folder.path })
+  await runs(folder.job(options))
+  expect(spawnSync('flock', ['--nonblock', folder.at('lock'), 'true']).status).toBe(0)
 })
