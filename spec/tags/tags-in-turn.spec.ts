@@ -1,7 +1,10 @@
+import { createClient } from 'serfx'
+import { TestAgent } from 'serfx/testing'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { virtualClient } from '../support/peers/virtual-client'
 import { settle } from '../support/time/settle'
+import { until } from '../support/time/until'
 
 describe('several tags() calls of one client', () => {
   it('are sent one after the other, because an agent can lose one of two changes that come together', async () => {
@@ -83,4 +86,21 @@ describe('several tags() calls of one client', () => {
     expect(agent.asked('tags')).toHaveLength(1)
     expect(tags.error).toMatchObject({ code: 'TIMEOUT' })
   })
+})
+
+it('tags and keepTags work if the global Promise has no withResolvers, as with Bluebird', async () => {
+  await using agent = await TestAgent.start()
+  using client = createClient({ port: agent.port, authKey: '' })
+  const original = Promise
+  globalThis.Promise = Object.defineProperty(class<T> extends original<T> {}, 'withResolvers', {
+    value: undefined,
+  })
+  try {
+    await valueOf(client.tags({ version: '1' }))
+    using kept = observe(client.keepTags({ role: 'web' }))
+    await until('keepTags has set its tag', () => kept.values.length > 0)
+  } finally {
+    globalThis.Promise = original
+  }
+  expect((await valueOf(client.self())).tags).toEqual({ version: '1', role: 'web' })
 })
