@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import { EventTraffic } from '../../lib/client/running/event-traffic'
+import { EventTraffic } from '../../lib/client/event-limit/event-traffic'
 import { numbers, withQueue } from '../support/peers/gossip-queue'
 import { turn } from '../support/time/turn'
 

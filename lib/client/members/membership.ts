@@ -27,7 +27,7 @@ import { membersCall } from '../../protocol/calls/members'
 import { checkMilliseconds, withDefaults } from '../../support/arguments'
 import { after$, type Clock } from '../../support/clock'
 import { timeout$ } from '../../support/timeout'
-import type { OwnStreams } from '../running/own-streams'
+import type { OwnStreams } from '../streams/own-streams'
 import type { ClientStatus } from '../status'
 import { type KnownMembers, type Members, REJOIN_GRACE } from './known-members'
 

@@ -5,14 +5,18 @@ import type { Call, Run, Steps } from '../../protocol/call'
 import { inSubscriberContext } from '../../support/async-context'
 import type { Lifecycle } from '../ending/lifecycle'
 import { Operation, type OperationParts } from './operation'
-import type { SharedStreams } from './shared-streams'
+
+/** Gives all subscribers of a filter the same stream of the agent. */
+interface Streams {
+  of<T>(call: Call<T>): Observable<T>
+}
 
 /** Runs the commands of a client, unless it is ending. */
 export class Dispatcher {
   constructor(
     private readonly parts: OperationParts,
     private readonly lifecycle: Lifecycle,
-    private readonly streams: SharedStreams,
+    private readonly streams: Streams,
   ) {}
 
   readonly run: Run = (call) =>

@@ -16,7 +16,7 @@ import {
   tap,
 } from 'rxjs'
 import { type MembershipOptions, parse, type QueryEvent, respond, type SerfError } from 'serfx'
-import { allowanceOfNewClients } from '../../../lib/client/running/event-allowance'
+import { allowanceOfNewClients } from '../../../lib/client/event-limit/event-allowance'
 import { NO_EVENTS } from '../../../lib/protocol/calls/events'
 import { QUERY_TIME } from '../simulated-agent'
 import type { Keeper, Server } from '../use'

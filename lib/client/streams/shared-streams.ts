@@ -15,7 +15,7 @@ import type { Call } from '../../protocol/call'
 import { Broadcast } from '../../support/broadcast'
 import { after$ } from '../../support/clock'
 import type { OwedAnswers } from '../ending/owed-answers'
-import { Operation, type OperationParts } from './operation'
+import { Operation, type OperationParts } from '../running/operation'
 
 /**
  * How long a stream without subscribers stays at the agent, in ms. Programs often unsubscribe as soon as an event has

@@ -1,8 +1,8 @@
 import type { Subscription } from 'rxjs'
 import { statsCall } from '../../protocol/calls/agent'
-import type { Dispatcher } from './dispatcher'
+import type { Dispatcher } from '../running/dispatcher'
 import { type EventAllowance, EVENTS_PER_MS, FLOW_AT_ONCE, LONGEST_BACKLOG } from './event-allowance'
-import type { OperationParts } from './operation'
+import type { OperationParts } from '../running/operation'
 
 /** A flow reads the agent's Lamport clock after this many of its own events. */
 const READ_AFTER = 20

@@ -7,10 +7,10 @@ import { type AgentStats, statsCall } from '../../protocol/calls/agent'
 import { gossipSizeOf } from '../../protocol/calls/events'
 import { inSubscriberContext } from '../../support/async-context'
 import { expectLaterWrite } from '../../support/unsent'
-import type { Dispatcher } from './dispatcher'
+import type { Dispatcher } from '../running/dispatcher'
 import { allowanceOfNewClients, EventAllowance } from './event-allowance'
 import { EventTraffic } from './event-traffic'
-import type { OperationParts } from './operation'
+import type { OperationParts } from '../running/operation'
 
 /**
  * How many events may wait for gossip. An agent discards an event that is 512 or more behind its newest, and other
