@@ -2,7 +2,7 @@
 import type { Observable } from 'rxjs'
 import { isPlainObject } from '../support/arguments'
 import { Command } from '../support/command'
-import { onAwaited } from '../support/unsent'
+import { onAwaited } from '../support/never-subscribed'
 
 type Method = (...given: unknown[]) => Observable<unknown>
 

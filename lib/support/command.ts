@@ -1,7 +1,8 @@
 /* eslint-disable @typescript-eslint/no-deprecated -- RxJS 7 has no other way than `lift` to follow a `pipe` */
 import { Observable, type Operator, type Subscription } from 'rxjs'
 import { hasErrorCallback } from './error-callback'
-import { type MethodCall, onAwaited, onCreated, onNoErrorCallback, onSubscribed } from './unsent'
+import { type MethodCall, onAwaited, onCreated, onSubscribed } from './never-subscribed'
+import { onNoErrorCallback } from './unsent-changes'
 
 /**
  * An Observable that behaves exactly like its source, but notices if it is never subscribed, as in
@@ -36,7 +37,7 @@ export class Command<T> extends Observable<T> {
 
   override subscribe(next?: unknown, error?: unknown, complete?: unknown): Subscription {
     onSubscribed(this.call)
-    if (!error && !hasErrorCallback(next)) onNoErrorCallback(this.call)
+    if (!error && !hasErrorCallback(next)) onNoErrorCallback(this.call.method)
     // eslint-disable-next-line rxjs-x/prefer-observer -- it passes on whichever form the caller has used
     return this.source$.subscribe(next as never, error as never, complete as never)
   }
