@@ -1,5 +1,6 @@
 import { identity, map, mergeMap, type OperatorFunction, switchMap, throwIfEmpty } from 'rxjs'
-import { checkNonEmpty, shown, withDefaults } from '../support/arguments'
+import { checkNonEmpty, withDefaults } from '../support/arguments'
+import { shown } from '../support/shown'
 import { type ErrorReason, SerfError } from '../errors'
 import { payloadError } from '../events/invalid-payload'
 import { type Parser, readerOf } from '../events/parser'

@@ -1,6 +1,6 @@
 /** Makes the methods of a client or connection refuse callbacks, and notice results that nobody uses. */
 import type { Observable } from 'rxjs'
-import { isPlainObject } from '../support/arguments'
+import { isPlainObject } from '../support/type-guards'
 import { Command } from '../support/command'
 import { onAwaited } from '../support/never-subscribed'
 

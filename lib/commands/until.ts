@@ -1,6 +1,7 @@
 /** The option `until`: what ends a query before its deadline. */
 import { connect, debounce, defer, distinct, type MonoTypeOperatorFunction, takeUntil, takeWhile } from 'rxjs'
-import { checkInteger, checkMilliseconds, shown, withDefaults } from '../support/arguments'
+import { checkInteger, checkMilliseconds, withDefaults } from '../support/arguments'
+import { shown } from '../support/shown'
 import type { QueryAck, QueryOptions, QueryResponse } from '../protocol/calls/queries'
 import type { Clock } from '../support/clock'
 import { timeout$ } from '../support/timeout'

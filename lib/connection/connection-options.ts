@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { type Address, checkPort, parseAddress, refuseMissingBrackets } from '../support/address'
-import { checkInteger, checkMilliseconds, checkNonEmpty, checkString, shown } from '../support/arguments'
+import { checkInteger, checkMilliseconds, checkNonEmpty, checkString } from '../support/arguments'
+import { shown } from '../support/shown'
 import type { Call } from '../protocol/call'
 import { LOCAL_TIMEOUT } from '../protocol/commands'
 

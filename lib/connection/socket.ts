@@ -1,7 +1,7 @@
 import { createConnection, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { Observable } from 'rxjs'
-import { shown } from '../support/arguments'
+import { shown } from '../support/shown'
 import type { ResolvedOptions } from './connection-options'
 
 /** The maximum number of bytes per read. */

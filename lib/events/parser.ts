@@ -1,6 +1,7 @@
 /** Reads the payload of a message with a schema or a function, for `parse`, `gather` and `ask`. */
 import type { SerfError } from '../errors'
-import { hasProperty, shown } from '../support/arguments'
+import { shown } from '../support/shown'
+import { hasProperty } from '../support/type-guards'
 import { invalidPayload } from './invalid-payload'
 
 /** What a parser reads: a user event, a query or a response. */

@@ -1,4 +1,4 @@
-import { shown } from '../support/arguments'
+import { shown } from '../support/shown'
 import type { Member } from './member'
 
 /**

@@ -1,4 +1,6 @@
-import { checkString, isPattern, isPlainObject, shown, textMatcher } from '../support/arguments'
+import { checkString, textMatcher } from '../support/arguments'
+import { shown } from '../support/shown'
+import { isPattern, isPlainObject } from '../support/type-guards'
 
 /**
  * Selects a name or the value of a tag. A string is the exact value, a list is any of its values, and a RegExp is a

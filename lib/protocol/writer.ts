@@ -1,4 +1,4 @@
-import { isPlainObject } from '../support/arguments'
+import { isPlainObject } from '../support/type-guards'
 import { exactBytes } from '../support/exact-text'
 import { addExtension, Packr } from './msgpackr'
 

@@ -1,5 +1,6 @@
 import { defer, mergeMap, Observable, type ObservableInput, race, type Subscribable } from 'rxjs'
-import { isSubscribable, shown } from './arguments'
+import { shown } from './shown'
+import { isSubscribable } from './type-guards'
 
 /**
  * Converts what a user's function has returned for RxJS, which may not recognise an Observable of another copy, and

@@ -4,9 +4,9 @@ import {
   checkNonEmpty,
   checkString,
   MAX_TIMEOUT,
-  shown,
   withDefaults,
 } from '../support/arguments'
+import { shown } from '../support/shown'
 import type { Member } from '../members/member'
 import { isKey } from './cluster/keys'
 

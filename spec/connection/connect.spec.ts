@@ -1,6 +1,6 @@
 import { EMPTY, finalize, NEVER, of, throwError } from 'rxjs'
 import { connect, Connection, ConnectionError, RpcError, TimeoutError } from 'serfx'
-import { shown } from '../../lib/support/arguments'
+import { shown } from '../../lib/support/shown'
 import { observe } from '../support/observe/recording'
 import { failureOf } from '../support/observe/failure'
 import { header } from '../support/wire/pack'

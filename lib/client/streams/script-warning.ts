@@ -10,7 +10,7 @@ import {
   take,
 } from 'rxjs'
 import { NO_EVENTS } from '../../protocol/calls/events'
-import { shown } from '../../support/arguments'
+import { shown } from '../../support/shown'
 import { warnOnce } from '../../support/warning'
 import type { ClientStatus } from '../status'
 import { type AgentScripts, scriptFor } from './agent-scripts'

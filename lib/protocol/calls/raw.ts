@@ -1,4 +1,6 @@
-import { checkNonEmpty, isBytes, isPlainObject, shown } from '../../support/arguments'
+import { checkNonEmpty } from '../../support/arguments'
+import { shown } from '../../support/shown'
+import { isBytes, isPlainObject } from '../../support/type-guards'
 import type { Call } from '../call'
 import { CALL_DEFAULTS, COMMANDS, isCommandName } from '../commands'
 import type { Frame } from '../frame'

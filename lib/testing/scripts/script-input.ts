@@ -2,7 +2,8 @@
 import { MEMBER_EVENT_TYPES, type MemberEventType } from '../../events/event'
 import type { Member } from '../../members/member'
 import { type Payload, payloadBytes } from '../../payload'
-import { checkInteger, checkOneOf, checkOptions, checkString, shown } from '../../support/arguments'
+import { checkInteger, checkOneOf, checkOptions, checkString } from '../../support/arguments'
+import { shown } from '../../support/shown'
 import { exactBytes } from '../../support/exact-text'
 import { completeMember, defaultMember } from '../members'
 

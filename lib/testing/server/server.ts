@@ -3,7 +3,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { firstValueFrom, Subject } from 'rxjs'
 import { MEMBER_EVENT_TYPES } from '../../events/event'
 import { NO_EVENTS } from '../../protocol/calls/events'
-import { shown } from '../../support/arguments'
+import { shown } from '../../support/shown'
 import { afterReading } from '../../support/next-turn'
 import { warn } from '../../support/warning'
 import { realTimeout } from '../real-timeout'
