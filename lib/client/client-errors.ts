@@ -96,7 +96,7 @@ export function noConnectionInTime(
 }
 
 /** The client is connected, but the command had to wait too long for earlier commands. */
-export function noTurnInTime(command: string, timeout: number): SerfError {
+export function queuedTooLong(command: string, timeout: number): SerfError {
   const message =
     `not sent within ${timeout} ms (the option timeout), because the agent was busy with earlier commands of this ` +
     `client. Raise the option timeout if those commands take longer`

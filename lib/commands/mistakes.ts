@@ -1,7 +1,7 @@
 /** Makes the methods of a client or connection refuse callbacks, and notice results that nobody uses. */
 import type { Observable } from 'rxjs'
 import { isPlainObject } from '../support/type-guards'
-import { Command } from '../support/command'
+import { TrackedObservable } from '../support/tracked-observable'
 import { onAwaited } from '../support/never-subscribed'
 
 type Method = (...given: unknown[]) => Observable<unknown>
@@ -41,7 +41,7 @@ function guarded(name: string, parameters: string, method: Method): Method {
     const call = { method: name }
     // `process.on('SIGTERM', client.drain)` passes the signal and its number, and subscribes to nothing.
     if (typeof given[1] === 'number' && isSignal(given[0])) onAwaited(call)
-    return Command.of(call, method(...given))
+    return TrackedObservable.of(call, method(...given))
   }
 }
 

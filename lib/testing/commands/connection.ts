@@ -1,7 +1,7 @@
-import { command, ZERO, type CommandContext } from './command'
+import { rpcHandler, ZERO, type RpcContext } from './rpc-handler'
 
 export const connectionCommands = {
-  handshake: command({ Version: ZERO }, ({ client, reply }, { Version }) => {
+  handshake: rpcHandler({ Version: ZERO }, ({ client, reply }, { Version }) => {
     if (Version !== 1) reply('Unsupported IPC version')
     else if (client.handshaken) reply('Handshake already performed')
     else {
@@ -10,7 +10,7 @@ export const connectionCommands = {
     }
   }),
 
-  auth: command({ AuthKey: '' }, ({ agent, client, reply }, { AuthKey }) => {
+  auth: rpcHandler({ AuthKey: '' }, ({ agent, client, reply }, { AuthKey }) => {
     if (AuthKey !== agent.options.authKey) reply('Invalid authentication token')
     else {
       client.authenticated = true
@@ -20,7 +20,7 @@ export const connectionCommands = {
 
   /** Metrics that a TestAgent does not have are 0 or 1. */
   stats: {
-    run: ({ agent, reply }: CommandContext) => {
+    run: ({ agent, reply }: RpcContext) => {
       const { visibleCluster, members, name, self } = agent
       const count = (status: string) => String(members.filter((member) => member.status === status).length)
       reply('', {

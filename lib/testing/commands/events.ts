@@ -3,10 +3,10 @@ import { LOG_LEVELS } from '../../protocol/calls/agent'
 import type { WireValue } from '../../protocol/writer'
 import { accepts, eventRecord, isEventFilter } from '../cluster/events'
 import { logLine } from '../cluster/log'
-import { command, ZERO, NO_PAYLOAD, type CommandContext } from './command'
+import { rpcHandler, ZERO, NO_PAYLOAD, type RpcContext } from './rpc-handler'
 
 export const eventCommands = {
-  event: command(
+  event: rpcHandler(
     { Name: '', Payload: NO_PAYLOAD, Coalesce: false },
     ({ agent, reply }, { Name, Payload, Coalesce }) => {
       agent.log.write('debug', `agent: Requesting user event send: ${Name}`)
@@ -15,7 +15,7 @@ export const eventCommands = {
     },
   ),
 
-  stream: command({ Type: '' }, (context, { Type }) => {
+  stream: rpcHandler({ Type: '' }, (context, { Type }) => {
     const { agent, client, seq, reply } = context
     const eventFilter = Type === '' ? '*' : Type
     if (!isEventFilter(eventFilter)) {
@@ -42,7 +42,7 @@ export const eventCommands = {
     sendRecords(context, record$, eventFilter)
   }),
 
-  monitor: command({ LogLevel: '' }, (context, { LogLevel }) => {
+  monitor: rpcHandler({ LogLevel: '' }, (context, { LogLevel }) => {
     const { agent, client, reply } = context
     const lowest = LOG_LEVELS.findIndex((level) => level === LogLevel.toLowerCase())
     const hasMonitor = [...client.streams.values()].some((stream) => stream.filter === undefined)
@@ -56,7 +56,7 @@ export const eventCommands = {
   }),
 
   /** Ends a stream or a monitor. */
-  stop: command({ Stop: ZERO }, ({ client, reply }, { Stop }) => {
+  stop: rpcHandler({ Stop: ZERO }, ({ client, reply }, { Stop }) => {
     client.streams.get(Stop)?.stop$.next()
     client.streams.delete(Stop)
     reply('')
@@ -65,7 +65,7 @@ export const eventCommands = {
 
 /** Sends records until `stop` or the end of the connection. */
 function sendRecords(
-  { agent, client, seq, reply }: CommandContext,
+  { agent, client, seq, reply }: RpcContext,
   record$: Observable<WireValue>,
   eventFilter?: string,
 ): void {

@@ -1,5 +1,5 @@
 import type { CommandName } from '../../protocol/commands'
-import type { Command } from './command'
+import type { RpcHandler } from './rpc-handler'
 import { connectionCommands } from './connection'
 import { eventCommands } from './events'
 import { keyCommands } from './keys'
@@ -7,7 +7,7 @@ import { memberCommands } from './members'
 import { queryCommands } from './queries'
 
 /** The agent's side of each command. */
-export const AGENT_COMMANDS: Readonly<Record<CommandName, Command>> = {
+export const RPC_HANDLERS: Readonly<Record<CommandName, RpcHandler>> = {
   ...connectionCommands,
   ...memberCommands,
   ...eventCommands,

@@ -1,12 +1,12 @@
 import { isBase64, KEY_CHANGES } from '../cluster/keys'
-import { type Command, command, type CommandContext } from './command'
+import { type RpcHandler, rpcHandler, type RpcContext } from './rpc-handler'
 
 export const keyCommands = {
   'install-key': keyCommand('install-key'),
   'use-key': keyCommand('use-key'),
   'remove-key': keyCommand('remove-key'),
   'list-keys': {
-    run: (context: CommandContext) => {
+    run: (context: RpcContext) => {
       const { alive, keys } = context.agent.visibleCluster
       const failure = keys.length === 0 ? 'Keyring is empty (encryption not enabled)' : undefined
       replyWithReport(context, failure, Object.fromEntries(keys.map((key) => [key, alive.length])))
@@ -14,8 +14,8 @@ export const keyCommands = {
   },
 }
 
-function keyCommand(name: keyof typeof KEY_CHANGES): Command {
-  return command({ Key: '' }, (context, { Key }) => {
+function keyCommand(name: keyof typeof KEY_CHANGES): RpcHandler {
+  return rpcHandler({ Key: '' }, (context, { Key }) => {
     const { visibleCluster } = context.agent
     if (!isBase64(Key)) {
       const place = Math.max(Key.search(/[^A-Za-z0-9+/]/), 0)
@@ -35,7 +35,7 @@ function keyCommand(name: keyof typeof KEY_CHANGES): Command {
 
 /** Replies to a keyring command as if all nodes had succeeded, or had reported the same failure. */
 function replyWithReport(
-  { agent, reply }: CommandContext,
+  { agent, reply }: RpcContext,
   failure: string | undefined,
   keys: Readonly<Record<string, number>> | null = null,
 ): void {

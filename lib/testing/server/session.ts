@@ -7,8 +7,8 @@ import { recordReader } from '../../protocol/record'
 import { exactInteger, string } from '../../protocol/values'
 import { encode, wireInteger } from '../../protocol/writer'
 import type { ConnectedClient, Seq } from './connected-client'
-import { AGENT_COMMANDS } from '../commands'
-import type { CommandContext } from '../commands/command'
+import { RPC_HANDLERS } from '../commands'
+import type { RpcContext } from '../commands/rpc-handler'
 import type { AgentFaults, Drop } from './faults'
 import type { AgentNode } from '../cluster/node'
 
@@ -49,7 +49,7 @@ export class Session {
     try {
       while (reader.at < reader.bytes.length) {
         const { command, seq } = readHeader(reader)
-        const body = isCommandName(command) ? AGENT_COMMANDS[command].readBody?.(reader) : undefined
+        const body = isCommandName(command) ? RPC_HANDLERS[command].readBody?.(reader) : undefined
         reader.nextMessage()
         this.inTurn(() => this.carryOut({ command, seq, body }))
       }
@@ -90,7 +90,7 @@ export class Session {
       const hasBody = bodyFollows(COMMANDS[command].reply, reply.error)
       send(reply.error, hasBody ? (reply.body ?? {}) : undefined)
     } else
-      AGENT_COMMANDS[command].run({ agent: this.agent, client: this.client, seq, reply: send }, body as never)
+      RPC_HANDLERS[command].run({ agent: this.agent, client: this.client, seq, reply: send }, body as never)
   }
 
   /** The reason why the agent refuses this command, or `undefined` if there is none. */
@@ -101,7 +101,7 @@ export class Session {
   }
 
   /** Returns a function that sends replies and records. With `drop`, it ends the connection after the given byte. */
-  private replyTo(seq: Seq, drop?: Drop): CommandContext['reply'] {
+  private replyTo(seq: Seq, drop?: Drop): RpcContext['reply'] {
     /** How many more bytes to send before the connection ends. `undefined` means the bytes of the first header. */
     let bytesLeft = typeof drop?.after === 'number' ? drop.after : undefined
     return (error, body) => {

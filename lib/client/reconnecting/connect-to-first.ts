@@ -12,7 +12,7 @@ import { type FailedAddress, noAddressAnswers } from '../client-errors'
  * Connects to the first address that answers. Each subscription begins with the address that answered last, and tries
  * each address once. Errors when all addresses have failed, or at once if the error is final.
  */
-export function connectInTurn(
+export function connectToFirst(
   connections: readonly [ResolvedOptions, ...ResolvedOptions[]],
   settings: ChannelSettings,
 ): Observable<Channel> {

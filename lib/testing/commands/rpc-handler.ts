@@ -8,7 +8,7 @@ import type { ConnectedClient, Seq } from '../server/connected-client'
 import type { AgentNode } from '../cluster/node'
 
 /** What a command needs besides its body: who has sent it to which agent, and how to reply. */
-export interface CommandContext {
+export interface RpcContext {
   readonly agent: AgentNode
   readonly client: ConnectedClient
   readonly seq: Seq
@@ -16,10 +16,10 @@ export interface CommandContext {
   readonly reply: (error: string, body?: WireValue) => void
 }
 
-export interface Command {
+export interface RpcHandler {
   /** Missing for a command without a body. */
   readonly readBody?: ReadValue<object>
-  readonly run: (context: CommandContext, body: never) => void
+  readonly run: (context: RpcContext, body: never) => void
 }
 
 // Defaults for fields that a client leaves out. `readerFor` finds the type of a field from its default.
@@ -28,11 +28,11 @@ export const NO_TEXTS: readonly string[] = []
 export const NO_TAGS: Readonly<Record<string, string>> = {}
 export const ZERO = 0 as number | bigint
 
-/** A command whose body has the fields of `defaults`. */
-export function command<Body extends object>(
+/** The handler of a command whose body has the fields of `defaults`. */
+export function rpcHandler<Body extends object>(
   defaults: Body,
-  run: (context: CommandContext, body: Body) => void,
-): Command {
+  run: (context: RpcContext, body: Body) => void,
+): RpcHandler {
   const fields = Object.entries(defaults).map(([name, value]) => [name, [name, readerFor(value)]])
   return { readBody: recordReader(() => ({ ...defaults }), Object.fromEntries(fields) as Fields<Body>), run }
 }

@@ -8,7 +8,7 @@ import { onNoErrorCallback } from './unsent-changes'
  * An Observable that behaves exactly like its source, but notices if it is never subscribed, as in
  * `await client.event('deploy')`.
  */
-export class Command<T> extends Observable<T> {
+export class TrackedObservable<T> extends Observable<T> {
   constructor(
     private readonly source$: Observable<T>,
     private readonly call: MethodCall,
@@ -16,14 +16,14 @@ export class Command<T> extends Observable<T> {
     super()
   }
 
-  static of<T>(call: MethodCall, source$: Observable<T>): Command<T> {
+  static of<T>(call: MethodCall, source$: Observable<T>): TrackedObservable<T> {
     onCreated(call)
-    return new Command(source$, call)
+    return new TrackedObservable(source$, call)
   }
 
   /** For an Observable that exists whether or not a program wants it. It only counts as used once it is piped. */
-  static constant<T>(name: `${string}$`, source$: Observable<T>): Command<T> {
-    return new Command(source$, { method: name })
+  static constant<T>(name: `${string}$`, source$: Observable<T>): TrackedObservable<T> {
+    return new TrackedObservable(source$, { method: name })
   }
 
   /**
@@ -44,8 +44,8 @@ export class Command<T> extends Observable<T> {
 
   override lift<R>(operator?: Operator<T, R>): Observable<R> {
     // The Observable of `multicast` and `publish` borrows this method from its source.
-    if (!(this instanceof Command)) return super.lift(operator)
+    if (!(this instanceof TrackedObservable)) return super.lift(operator)
     if (!this.call.subscribed) onCreated(this.call)
-    return new Command(this.source$.lift(operator), this.call)
+    return new TrackedObservable(this.source$.lift(operator), this.call)
   }
 }
