@@ -27,7 +27,7 @@ it("a flow reads the agent's clock with its 41st event, and then after every 20"
   await refusedIn(20)
   const commands = agent.commands.filter((command) => command !== 'handshake')
   const eventsBefore = commands.flatMap((command, index) => (command === 'stats' ? [index] : []))
-  expect(eventsBefore.map((index, earlierReadings) => index - earlierReadings)).toEqual([40, 60, 80])
+  expect(eventsBefore.map((index, earlierSamples) => index - earlierSamples)).toEqual([40, 60, 80])
 })
 
 it('a sender of five events a second never reads it', async () => {
@@ -104,15 +104,15 @@ it.each([
   send(1)
   await clock.step(delay)
   agent.silent.clear()
-  const [reading, event] = [agent.asked('stats').at(-1), agent.asked('event').at(-1)]
-  reading?.connection.reply(reading.seq, { serf: { event_time: String(queue.ltime) } })
+  const [sampling, event] = [agent.asked('stats').at(-1), agent.asked('event').at(-1)]
+  sampling?.connection.reply(sampling.seq, { serf: { event_time: String(queue.ltime) } })
   event?.connection.reply(event.seq)
   await turn()
   expect((await refusedIn(20)) > 0).toBe(isRefused)
 })
 
 it.each([{ error: 'out of order' }, { body: { serf: { event_time: 'soon' } } }])(
-  'the reply %j to a reading fails no event',
+  'the reply %j to a sample fails no event',
   async (answer) => {
     const { agent, refusedIn } = withFullQueue()
     agent.answers.set('stats', () => answer)
@@ -121,7 +121,7 @@ it.each([{ error: 'out of order' }, { body: { serf: { event_time: 'soon' } } }])
   },
 )
 
-it('the reading ends with its event, so it keeps no process alive while the agent is down', async () => {
+it('the sample ends with its event, so it keeps no process alive while the agent is down', async () => {
   const { agent, client, clock, refusedIn } = withFullQueue()
   await refusedIn(8)
   agent.refusing = true
@@ -144,7 +144,7 @@ it('for a single sender, nothing changes but those requests', async () => {
     queued: fc.constantFrom(0, 200, 1_000),
   })
   type Phases = (typeof phase extends fc.Arbitrary<infer Phase> ? Phase : never)[]
-  let readings = 0
+  let samples = 0
 
   /** When each event has ended, and how; the order in which the agent has got them; and how often it was asked. */
   async function play(phases: Phases) {
@@ -168,16 +168,16 @@ it('for a single sender, nothing changes but those requests', async () => {
 
   await fc.assert(
     fc.property(fc.array(phase, { minLength: 1, maxLength: 6 }), async (phases) => {
-      const reading = jest.spyOn(EventTraffic.prototype, 'readIfDue')
-      const withReadings = await play(phases)
-      const count = reading.mock.results.filter(({ value }) => value !== undefined).length
-      reading.mockReturnValue(undefined)
+      const sampling = jest.spyOn(EventTraffic.prototype, 'sampleIfDue')
+      const withSamples = await play(phases)
+      const count = sampling.mock.results.filter(({ value }) => value !== undefined).length
+      sampling.mockReturnValue(undefined)
       const without = await play(phases)
-      reading.mockRestore()
-      readings += count
-      expect(withReadings).toEqual({ ...without, stats: without.stats + count })
+      sampling.mockRestore()
+      samples += count
+      expect(withSamples).toEqual({ ...without, stats: without.stats + count })
     }),
     { numRuns: 60 },
   )
-  expect(readings).toBeGreaterThan(60)
+  expect(samples).toBeGreaterThan(60)
 })

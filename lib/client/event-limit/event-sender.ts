@@ -1,3 +1,4 @@
+/** Once an event has to wait, all later ones wait behind it, and none is sent without a free slot in the agent's queue. */
 import { defer, finalize, Observable, type Subscriber, Subscription, switchMap } from 'rxjs'
 import { errorForCommand } from '../../connection/connection-errors'
 import { timeoutOf } from '../../connection/connection-options'
@@ -16,7 +17,7 @@ import type { OperationParts } from '../running/operation'
  * How many events may wait for gossip. An agent discards an event that is 512 or more behind its newest, and other
  * programs send events too. Source: serf/serf.go, `handleUserEvent`.
  */
-const MOST_QUEUED = 250
+const QUEUE_SLOTS = 250
 
 interface WaitingEvent {
   /** Runs a call within the `timeout` of this event. */
@@ -31,7 +32,7 @@ export class EventSender {
   /** The events that wait for the agent's reply, in their order. */
   private readonly waiting = new Map<Subscriber<void>, WaitingEvent>()
   /** Set while any event waits. */
-  private question: Subscription | undefined
+  private statsRequest: Subscription | undefined
 
   constructor(
     private readonly parts: OperationParts,
@@ -44,10 +45,10 @@ export class EventSender {
   send<T>(call: Call<T>): Observable<T> {
     const { dispatcher, parts } = this
     return defer(() =>
-      this.waiting.size === 0 && this.currentAllowance.hasRoom(parts.users.countOf('event'))
+      this.waiting.size === 0 && this.currentAllowance.allowsEvent(parts.users.countOf('event'))
         ? this.countAndSend(call, dispatcher.run)
         : dispatcher.runSteps('event', (run) =>
-            this.waitForRoom(call, run).pipe(switchMap(() => this.countAndSend(call, run))),
+            this.waitForSlot(call, run).pipe(switchMap(() => this.countAndSend(call, run))),
           ),
     )
   }
@@ -64,25 +65,25 @@ export class EventSender {
   }
 
   private countAndSend<T>(call: Call<T>, run: Run): Observable<T> {
-    const reading = this.traffic.readIfDue()
+    const sampling = this.traffic.sampleIfDue()
     const bytes = gossipSizeOf(call)
     this.sharedAllowance?.count(bytes)
     this.allowance.count(bytes)
-    // The reading ends with its event, or it would keep the process alive while the agent is down.
-    return reading ? run(call).pipe(finalize(() => reading.unsubscribe())) : run(call)
+    // The sample ends with its event, or it would keep the process alive while the agent is down.
+    return sampling ? run(call).pipe(finalize(() => sampling.unsubscribe())) : run(call)
   }
 
   /** Emits when the event may be sent. Without its own context, it would run in that of the event that has asked. */
-  private waitForRoom(call: Call<unknown>, run: Run): Observable<void> {
+  private waitForSlot(call: Call<unknown>, run: Run): Observable<void> {
     const { clock, options } = this.parts
     const deadline = clock.now() + (timeoutOf(call, options.connections[0]) || Infinity)
     return inSubscriberContext(
       new Observable((subscriber) => {
         this.waiting.set(subscriber, { run, deadline })
-        if (!this.question) this.askAgent()
+        if (!this.statsRequest) this.askAgent()
         return () => {
           this.waiting.delete(subscriber)
-          if (this.waiting.size === 0) this.question?.unsubscribe()
+          if (this.waiting.size === 0) this.statsRequest?.unsubscribe()
         }
       }),
     )
@@ -94,44 +95,44 @@ export class EventSender {
     if (!first) return
     const counted = this.currentAllowance
     const sentBefore = counted.sent
-    const question = new Subscription(expectLaterWrite('event'))
-    this.question = question
-    question.add(() => {
-      this.question = undefined
+    const statsRequest = new Subscription(expectLaterWrite('event'))
+    this.statsRequest = statsRequest
+    statsRequest.add(() => {
+      this.statsRequest = undefined
       this.askAgent()
     })
-    question.add(
+    statsRequest.add(
       first.run(statsCall()).subscribe({
-        next: (stats) => this.onRoom(roomIn(stats), counted.sent - sentBefore),
+        next: (stats) => this.onFreeSlots(freeSlotsIn(stats), counted.sent - sentBefore),
         error: (error: unknown) => {
           this.onFailure(error as SerfError)
-          question.unsubscribe()
+          statsRequest.unsubscribe()
         },
-        complete: () => question.unsubscribe(),
+        complete: () => statsRequest.unsubscribe(),
       }),
     )
   }
 
   /**
    * @param sentMeanwhile How many events other new clients have sent since the agent was asked. If they have used up
-   *   the room, it is asked again.
+   *   the free slots, it is asked again.
    */
-  private onRoom(reported: number, sentMeanwhile: number): void {
+  private onFreeSlots(reported: number, sentMeanwhile: number): void {
     if (reported <= 0) {
       this.currentAllowance.pauseFlow()
       this.refuse(tooManyEvents)
     }
-    let room = reported - sentMeanwhile
-    this.sharedAllowance?.raiseBurstTo(room)
-    this.allowance.raiseBurstTo(room)
+    let freeSlots = reported - sentMeanwhile
+    this.sharedAllowance?.raiseTokensTo(freeSlots)
+    this.allowance.raiseTokensTo(freeSlots)
     for (const subscriber of this.waiting.keys()) {
-      if (room-- <= 0) return
+      if (freeSlots-- <= 0) return
       subscriber.next()
       subscriber.complete()
     }
   }
 
-  /** The question has the timeout of the first event. Later events ask again in the time that they have left. */
+  /** `stats` has the timeout of the first event. Later events ask again in the time that they have left. */
   private onFailure(error: SerfError): void {
     const dueBy = error instanceof TimeoutError ? this.parts.clock.now() : Infinity
     this.refuse(() => errorForCommand('event', error, { sent: false, insteadOf: 'stats' }), dueBy)
@@ -148,8 +149,8 @@ export class EventSender {
  * An agent without an alive peer keeps its queue, but no other node can lose anything.
  * Source: serf/serf.go, `Stats`.
  */
-const roomIn = ({ serf: { members, failed, left, event_queue } }: AgentStats): number =>
-  Number(members) - Number(failed) - Number(left) > 1 ? MOST_QUEUED - Number(event_queue ?? 0) : Infinity
+const freeSlotsIn = ({ serf: { members, failed, left, event_queue } }: AgentStats): number =>
+  Number(members) - Number(failed) - Number(left) > 1 ? QUEUE_SLOTS - Number(event_queue ?? 0) : Infinity
 
 const tooManyEvents = (): SerfError =>
   markUnsent(

@@ -45,7 +45,7 @@ export const CALLS: Steps = {
   /** Other new clients of the process use up the allowance that they share for their first events. */
   newClients: action(1, (world) => {
     const shared = allowanceOfNewClients(world.client.toJSON().addresses.join(', '), world.clock)
-    shared.hasRoom(0)
+    shared.allowsEvent(0)
     for (let events = 0; events < 125; events++) shared.count(100)
     if (!world.uses.some(({ call, ended }) => call === 'event' && ended === 'completed'))
       world.mayBeChecked = true
