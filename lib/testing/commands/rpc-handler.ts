@@ -1,6 +1,7 @@
 /** Defines how an agent reads the body of a command, and carries the command out. */
 import type { Reader } from '../../protocol/reader'
 import { type Fields, recordReader } from '../../protocol/record'
+import { isString } from '../../protocol/type-bytes'
 import { boolean, bytes, exactInteger, listOf, mapOf, type ReadValue, string } from '../../protocol/values'
 import type { WireValue } from '../../protocol/writer'
 import { exactBytes } from '../../support/exact-text'
@@ -51,7 +52,6 @@ function payload(reader: Reader): Buffer | null {
   const type = reader.byte()
   reader.at--
   // Other clients, such as node-serf, send a string, which an agent accepts too.
-  const isString = (type & 0xe0) === 0xa0 || (type >= 0xd9 && type <= 0xdb)
-  const content = isString ? exactBytes(string(reader)) : bytes(reader)
+  const content = isString(type) ? exactBytes(string(reader)) : bytes(reader)
   return content.length > 0 ? content : null
 }
