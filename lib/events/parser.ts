@@ -1,7 +1,7 @@
 /** Reads the payload of a message with a schema or a function, for `parse`, `gather` and `ask`. */
 import type { SerfError } from '../errors'
 import { shown } from '../support/shown'
-import { hasProperty } from '../support/type-guards'
+import { hasProperty, isThenable } from '../support/type-guards'
 import { invalidPayload } from './invalid-payload'
 
 /** What a parser reads: a user event, a query or a response. */
@@ -95,6 +95,3 @@ function outcomeOf<R>(
     return failed(message, thrown)
   }
 }
-
-export const isThenable = <R>(value: R | PromiseLike<R>): value is PromiseLike<R> =>
-  typeof (Object(value) as Partial<PromiseLike<R>>).then === 'function'

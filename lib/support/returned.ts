@@ -1,6 +1,6 @@
 import { defer, mergeMap, Observable, type ObservableInput, race, type Subscribable } from 'rxjs'
 import { shown } from './shown'
-import { isSubscribable } from './type-guards'
+import { isSubscribable, isThenable } from './type-guards'
 
 /**
  * Converts what a user's function has returned for RxJS, which may not recognise an Observable of another copy, and
@@ -8,10 +8,9 @@ import { isSubscribable } from './type-guards'
  */
 export function returnedObservable(result: unknown): ObservableInput<unknown> | undefined {
   if (isSubscribable(result)) return observableOf(result)
-  if (typeof (result as Partial<PromiseLike<unknown>> | null | undefined)?.then !== 'function')
-    return undefined
+  if (!isThenable(result)) return undefined
   // RxJS's `from` would bring its schedulers into the bundle for scripts.
-  return defer(() => result as PromiseLike<unknown>).pipe(
+  return defer(() => result).pipe(
     mergeMap((value) => (isSubscribable(value) ? observableOf(value) : [value])),
   )
 }

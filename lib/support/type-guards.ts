@@ -17,6 +17,10 @@ export const isSubscription = (value: unknown): boolean =>
   typeof (value as Partial<Unsubscribable> | null | undefined)?.unsubscribe === 'function' &&
   !isSubscribable(value)
 
+/** Check `isSubscribable` first, because a command counts as awaited once its `then` has been read. */
+export const isThenable = <R>(value: R | PromiseLike<R>): value is PromiseLike<R> =>
+  typeof (Object(value) as Partial<PromiseLike<R>>).then === 'function'
+
 /** Whether the value is an object like `{ a: 1 }`, and not an array or an instance of a class. */
 export function isPlainObject(value: unknown): value is object {
   if (typeof value !== 'object' || value === null) return false
