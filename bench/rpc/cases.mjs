@@ -1,25 +1,43 @@
-import { EXPECTED } from './checksum.mjs'
+import { EXPECTED, READERS } from './checksum.mjs'
 
 const KIB = 1024
 
 /**
  * Each case has the requests that a client makes, and the `data` that the server prepares for them. `perRequest` is the
- * number of units in the answer to one request, if it is not 1.
+ * number of units in the answer to one request, if it is not 1. Clients read each payload as text, unless `reads` names
+ * another of the `READERS`. `moreClients` only run in that case.
  */
 export const CASES = [
   {
     name: 'stream',
-    title: '200,000 user events of one stream, payloads of 64 bytes',
+    title: '200,000 user events of one stream, JSON of 64 bytes',
     unit: 'event',
     workload: 'stream',
-    data: { events: 200_000, payload: 64 },
+    data: { events: 200_000, payload: { size: 64 } },
   },
   {
     name: 'stream-256',
-    title: 'The same, payloads of 256 bytes',
+    title: 'The same, JSON of 256 bytes',
     unit: 'event',
     workload: 'stream',
-    data: { events: 200_000, payload: 256 },
+    data: { events: 200_000, payload: { size: 256 } },
+  },
+  {
+    name: 'stream-binary',
+    title: 'The same, binary payloads of 64 bytes',
+    unit: 'event',
+    workload: 'stream',
+    data: { events: 200_000, payload: { size: 64, isBinary: true } },
+    reads: 'bytes',
+  },
+  {
+    name: 'stream-parse',
+    title: 'The same, JSON of 64 bytes that is checked with a schema of zod',
+    unit: 'event',
+    workload: 'stream',
+    data: { events: 200_000, payload: { size: 64 } },
+    reads: 'data',
+    moreClients: ['serfx-by-hand'],
   },
   {
     name: 'unary-1',
@@ -54,20 +72,20 @@ export const CASES = [
   },
   {
     name: 'query',
-    title: 'Queries with 5,000 responses, one after another, payloads of 32 bytes',
+    title: 'Queries with 5,000 responses, one after another, JSON of 32 bytes',
     unit: 'response',
     workload: 'query',
     count: 20,
-    data: { responses: 5000, payload: 32 },
+    data: { responses: 5000, payload: { size: 32 } },
     perRequest: 5000,
   },
   {
     name: 'query-256',
-    title: 'The same, payloads of 256 bytes',
+    title: 'The same, JSON of 256 bytes',
     unit: 'response',
     workload: 'query',
     count: 20,
-    data: { responses: 5000, payload: 256 },
+    data: { responses: 5000, payload: { size: 256 } },
     perRequest: 5000,
   },
 ]
@@ -79,8 +97,8 @@ export function caseNamed(name) {
 }
 
 /** The argument of a driver, which starts no request after `seconds`. */
-export function taskOf({ workload, count, inFlight = 1, data = {} }, { port }, seconds = 5) {
+export function taskOf({ workload, count, inFlight = 1, data = {}, reads = 'text' }, { port }, seconds = 5) {
   const records = { stream: data.events, members: data.members, query: data.responses }[workload]
-  const expected = EXPECTED[workload]?.(records, data.payload)
-  return { port, workload, count, inFlight, seconds, expected }
+  const expected = EXPECTED[workload]?.(records, data.payload, READERS[reads])
+  return { port, workload, count, inFlight, reads, seconds, expected }
 }

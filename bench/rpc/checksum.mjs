@@ -18,12 +18,12 @@ export class Checksum {
 // These functions read only a few bytes of each record, because their time is measured too. Names are ASCII, so their
 // length is the same in bytes and characters.
 
-export function eventValue(ltime, name, payload) {
-  return ltime + name.length * 3 + name.charCodeAt(name.length - 1) + payloadValue(payload)
+export function eventValue(ltime, name, content) {
+  return ltime + name.length * 3 + name.charCodeAt(name.length - 1) + payloadValue(content)
 }
 
-export function responseValue(from, payload) {
-  return from.length * 3 + from.charCodeAt(from.length - 1) + payloadValue(payload)
+export function responseValue(from, content) {
+  return from.length * 3 + from.charCodeAt(from.length - 1) + payloadValue(content)
 }
 
 export function memberValue(name, port, status, tags, lastOfAddress) {
@@ -38,21 +38,31 @@ export function memberValue(name, port, status, tags, lastOfAddress) {
   )
 }
 
-function payloadValue(payload) {
-  return payload.length + payload[0] * 5 + payload[payload.length - 1]
+/** Takes what a program would use: the bytes, the text, or the parsed data. */
+function payloadValue(content) {
+  if (typeof content === 'string') return content.length + content.charCodeAt(content.length - 3)
+  if (content instanceof Uint8Array) return content.length + content[0] * 5 + content[content.length - 1]
+  return content.id + content.path.length
 }
 
-/** The checksum that each workload must have, by the number of its records and the size of their payloads. */
+/** Ways to read the bytes of a payload. A case chooses one. */
+export const READERS = {
+  bytes: (payload) => payload,
+  text: (payload) => payload.toString(),
+  data: (payload) => JSON.parse(payload.toString()),
+}
+
+/** The checksum that each workload must have, by the number of its records and their payloads. */
 export const EXPECTED = {
-  stream: (count, size) =>
+  stream: (count, format, read) =>
     checksumOf(count, (index) => {
-      const { LTime, Name, Payload } = userEvent(index, size)
-      return eventValue(LTime, Name, Payload)
+      const { LTime, Name, Payload } = userEvent(index, format)
+      return eventValue(LTime, Name, read(Payload))
     }),
-  query: (count, size) =>
+  query: (count, format, read) =>
     checksumOf(count, (index) => {
-      const { From, Payload } = queryResponse(index, size)
-      return responseValue(From, Payload)
+      const { From, Payload } = queryResponse(index, format)
+      return responseValue(From, read(Payload))
     }),
   members: (count) =>
     checksumOf(count, (index) => {

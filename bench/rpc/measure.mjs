@@ -1,7 +1,7 @@
 /** What all drivers share: the task, the clock, and the report to the parent process. */
 import { readFileSync } from 'node:fs'
 
-/** `port`, `workload`, `count`, `inFlight`, `expected`, and the limit in `seconds`. */
+/** `port`, `workload`, `count`, `inFlight`, `reads`, `expected`, and the limit in `seconds`. */
 export const task = JSON.parse(process.argv[2])
 
 /**

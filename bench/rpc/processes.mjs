@@ -11,7 +11,6 @@ export async function startServer(data) {
     events: 0,
     responses: 0,
     members: 0,
-    payload: 0,
     piece: 64 * 1024,
     ...data,
   })

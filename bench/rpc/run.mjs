@@ -35,7 +35,8 @@ async function measure(item) {
   try {
     const task = taskOf(item, server)
     await runDriver('baseline', task) // Warms up the server.
-    const results = await rounds(clients, Number(options.rounds), (client) => runDriver(client, task))
+    const all = [...clients, ...(item.moreClients ?? [])]
+    const results = await rounds(all, Number(options.rounds), (client) => runDriver(client, task))
     return tableOf(item, results)
   } finally {
     server.stop()

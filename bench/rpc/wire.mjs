@@ -14,22 +14,22 @@ export function headerBytes(seq) {
   return pack({ Error: '', Seq: seq })
 }
 
-export function userEvent(index, payloadSize) {
+export function userEvent(index, format) {
   return {
     Coalesce: false,
     Event: 'user',
     LTime: 5000 + index,
     Name: `release-${index % 500}`,
-    Payload: payload(index, payloadSize),
+    Payload: payload(index, format),
   }
 }
 
 export function lastEvent(count) {
-  return { Coalesce: false, Event: 'user', LTime: 5000 + count, Name: LAST_EVENT, Payload: null }
+  return { Coalesce: false, Event: 'user', LTime: 5000 + count, Name: LAST_EVENT, Payload: json(count, 64) }
 }
 
-export function queryResponse(index, payloadSize) {
-  return { From: `host-${index}`, Payload: payload(index, payloadSize), Type: 'response' }
+export function queryResponse(index, format) {
+  return { From: `host-${index}`, Payload: payload(index, format), Type: 'response' }
 }
 
 export function queryDone() {
@@ -78,10 +78,16 @@ function memberOf(name, tags, port) {
   }
 }
 
-/**
- * Bytes that are not UTF-8, to notice if a client converts them to text. The first and the last differ between records.
- */
-function payload(index, size) {
+const payload = (index, { size, isBinary }) => (isBinary ? binary(index, size) : json(index, size))
+
+/** JSON, as most programs send it. */
+function json(index, size) {
+  const start = `{"id":${index},"path":"`
+  return Buffer.from(`${start.padEnd(size - 3, '/shop/cart')}${index % 10}"}`)
+}
+
+/** Bytes that are not UTF-8, to notice if a client converts them to text. */
+function binary(index, size) {
   const bytes = Buffer.alloc(size, 0xf5)
   bytes.writeUInt32LE(index, 0)
   bytes[size - 1] = (index * 7) & 0xff

@@ -1,13 +1,16 @@
 /** The checks for clients whose records have Serf's own field names. */
-import { Checksum, eventValue, memberValue, responseValue } from '../checksum.mjs'
+import { Checksum, eventValue, memberValue, READERS, responseValue } from '../checksum.mjs'
 import { task } from '../measure.mjs'
+import { Page } from './schema.mjs'
+
+const read = task.reads === 'data' ? (payload) => Page.parse(READERS.data(payload)) : READERS[task.reads]
 
 export function addEvent(checksum, { LTime, Name, Payload }) {
-  checksum.add(eventValue(Number(LTime), Name, Payload))
+  checksum.add(eventValue(Number(LTime), Name, read(Payload)))
 }
 
 export function addResponse(checksum, { From, Payload }) {
-  checksum.add(responseValue(From, Payload))
+  checksum.add(responseValue(From, read(Payload)))
 }
 
 export function isComplete(members) {

@@ -1,17 +1,27 @@
 /** What serfx does in each case, through the public API of the built package. */
+import { parse } from 'serfx'
 import { Checksum, eventValue, memberValue, responseValue } from '../checksum.mjs'
 import { task, requests, StreamClock } from '../measure.mjs'
 import { LAST_EVENT, nameAsked } from '../wire.mjs'
+import { Page } from './schema.mjs'
 
-/** `serf` is a connected `Client` or `Connection`. */
-export const workloadsOf = (serf) => ({
+const READERS = { bytes: ({ payload }) => payload, text: ({ text }) => text, data: ({ data }) => data }
+
+/**
+ * @param serf A connected `Client` or `Connection`.
+ * @param byHand Replaces `parse`: a function that returns the checked data of an event.
+ */
+export const workloadsOf = (serf, byHand) => ({
   stream: () =>
     new Promise((resolve) => {
       const clock = new StreamClock()
       const checksum = new Checksum()
-      serf.stream('user').subscribe((event) => {
+      const read = byHand ?? READERS[task.reads]
+      const usesParse = task.reads === 'data' && !byHand
+      const events$ = usesParse ? serf.stream('user').pipe(parse(Page)) : serf.stream('user')
+      events$.subscribe((event) => {
         clock.start()
-        if (event.name !== LAST_EVENT) checksum.add(eventValue(event.ltime, event.name, event.payload))
+        if (event.name !== LAST_EVENT) checksum.add(eventValue(event.ltime, event.name, read(event)))
         else resolve(clock.stop(checksum.count, checksum.text === task.expected ? 0 : 1))
       })
     }),
@@ -28,7 +38,7 @@ export const workloadsOf = (serf) => ({
     requests((index, done) => {
       const checksum = new Checksum()
       serf.query('load').subscribe({
-        next: ({ from, payload }) => checksum.add(responseValue(from, payload)),
+        next: ({ from, text }) => checksum.add(responseValue(from, text)),
         complete: () => done(index, checksum.text === task.expected),
       })
     }),
