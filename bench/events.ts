@@ -1,6 +1,7 @@
 /**
  * Counts how many events a client refuses, and how many of the others a node misses: `npm run bench:events`. Each row
- * has a cluster of its own, in Linux's network namespaces. `-- --hosts 10` changes its size.
+ * has a cluster of its own, in Linux's network namespaces. `-- --hosts 10` changes its size, but one
+ * host always sends nothing.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -23,8 +24,11 @@ const unchecked = (body: string): string => `
   client.close()`
 const retried = (bytes: number, events = 1_000): string => `
   for (let count = 0; count < ${events}; count++) while (!(await send(client, ${bytes}))) await sleep(1_000)`
+const workers = (count: number): string => `
+  await Promise.all(Array.from({ length: ${count} }, () => createClient()).map(async (client) => { ${retried(10, 300)} }))`
 
-const SENDERS: Record<string, string> = {
+/** Several bodies run at the same time, each on a host of its own. */
+const SENDERS: Record<string, string | string[]> = {
   '10 × 450 bytes a second': flow(10, 450),
   '20 × 200 bytes a second': flow(20, 200),
   '50 × 50 bytes a second': flow(50, 50),
@@ -37,8 +41,9 @@ const SENDERS: Record<string, string> = {
   '1,000 × 10 bytes, with retries': retried(10),
   '1,000 × 150 bytes, with retries': retried(150),
   '1,000 × 440 bytes, with retries': retried(440),
-  '300 × 10 bytes, with retries, from each of 4 clients': `
-    await Promise.all([1, 2, 3, 4].map(() => createClient()).map(async (client) => { ${retried(10, 300)} }))`,
+  '300 × 10 bytes, with retries, from each of 4 clients': workers(4),
+  '300 × 10 bytes, with retries, from each of 6 clients': workers(6),
+  '8 × 450 bytes a second, from each of 4 nodes': Array<string>(4).fill(flow(8, 450)),
   '1,000 × 440 bytes at once, each from a new client':
     'for (let count = 0; count < 1_000; count++) void send(createClient(), 440)',
 }
@@ -49,12 +54,12 @@ const READER = `
   client.stream('user').subscribe(({ text }) => console.log(text.trim()))
   client.stats().subscribe(() => console.log('ready'))`
 
-const senderWith = (body: string): string => `
+const senderWith = (body: string, firstId: number): string => `
   import { setTimeout as sleep } from 'node:timers/promises'
   import { firstValueFrom } from 'rxjs'
   import { connect, createClient } from 'serfx'
   const client = createClient()
-  let id = 0
+  let id = ${firstId}
   const send = ({ event }, bytes) =>
     firstValueFrom(event('e', String(id++).padEnd(bytes - 1))).then(
       () => (console.log('accepted'), true),
@@ -62,14 +67,15 @@ const senderWith = (body: string): string => `
     )
   { ${body} }`
 
-async function measure(hosts: number, title: string, body: string): Promise<void> {
-  await using network = await startCluster(hosts)
+async function measure(hosts: number, title: string, bodies: string[]): Promise<void> {
+  await using network = await startCluster(Math.max(hosts, bodies.length + 1))
   const readers = network.hosts
     .slice(1)
     .slice(-4)
     .map((host) => host.node(READER))
   for (const reader of readers) await reader.printed('ready')
-  const results = await network.host(1).node(senderWith(body)).succeeded(600_000)
+  const senders = bodies.map((body, index) => network.host(index + 1).node(senderWith(body, index * 100_000)))
+  const results = (await Promise.all(senders.map((sender) => sender.succeeded(600_000)))).flat()
   const accepted = results.filter((result) => result === 'accepted').length
   const missed = (): number => accepted - Math.min(...readers.map(({ lines }) => new Set(lines).size - 1))
   for (const end = Date.now() + TIME_TO_ARRIVE; missed() > 0 && Date.now() < end;) await sleep(500)
@@ -86,7 +92,7 @@ async function main(): Promise<void> {
   // Clusters mostly wait, so several run at once.
   const rows = Object.entries(SENDERS).values()
   const work = async (): Promise<void> => {
-    for (const [title, body] of rows) await measure(hosts, title, body)
+    for (const [title, body] of rows) await measure(hosts, title, [body].flat())
   }
   await Promise.all(Array.from({ length: Math.ceil(20 / hosts) }, work))
 }
