@@ -35,12 +35,16 @@ it.each<[string, unknown, string]>([
   ['an ArrayBuffer', new ArrayBuffer(4), 'write new Uint8Array(value)'],
   ['a promise', Promise.resolve('v2'), 'await it first'],
   ["a library's promise", { then: () => undefined }, 'await it first'],
-  ['a Map', new Map([['version', 2]]), 'convert it to text or bytes first'],
-  ['a Blob', new Blob(['v2']), 'convert it to text or bytes first'],
-  ['a DataView', new DataView(new ArrayBuffer(4)), 'convert it to text or bytes first'],
-  ['an Error', new Error('disk full'), 'convert it to text or bytes first'],
-  ['a stream', Readable.from(['v2']), 'convert it to text or bytes first'],
-  ['an Observable', of('v2'), 'convert it to text or bytes first'],
+  ['a Map', new Map([['version', 2]]), 'send Array.from(value) as JSON'],
+  ['a Blob', new Blob(['v2']), 'get its text or bytes first'],
+  [
+    'a Float32Array',
+    Float32Array.of(0.5),
+    'write new Uint8Array(value.buffer, value.byteOffset, value.byteLength)',
+  ],
+  ['an Error', new Error('disk full'), 'get its text or bytes first'],
+  ['a stream', Readable.from(['v2']), 'get its text or bytes first'],
+  ['an Observable', of('v2'), 'get its text or bytes first'],
 ])('%s as a payload is a TypeError whose advice keeps the contents', (_what, payload, advice) => {
   using client = createClient()
   for (const send of [client.event, client.query]) {

@@ -116,8 +116,16 @@ describe('respond', () => {
   it.each<[string, () => unknown, string]>([
     ['a list', () => ['api', 'cron'], AS_JSON],
     ['a list of one', () => ['api'], AS_JSON],
+    [
+      'an instance with a field like an option',
+      () =>
+        new (class {
+          timeout = 5
+        })(),
+      AS_JSON,
+    ],
     ['a Date', () => new Date(), AS_JSON],
-    ['a Set', () => new Set(['api']), 'convert it to text or bytes first'],
+    ['a Set', () => new Set(['api']), 'send Array.from(value) as JSON'],
     ['an ArrayBuffer', () => new ArrayBuffer(4), 'write new Uint8Array(value)'],
     ['an iterator', () => ['api'].values(), AS_STREAM],
     ['an async generator', () => generated('api'), AS_STREAM],
