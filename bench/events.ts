@@ -25,7 +25,8 @@ const unchecked = (body: string): string => `
 const retried = (bytes: number, events = 1_000): string => `
   for (let count = 0; count < ${events}; count++) while (!(await send(client, ${bytes}))) await sleep(1_000)`
 const workers = (count: number): string => `
-  await Promise.all(Array.from({ length: ${count} }, () => createClient()).map(async (client) => { ${retried(10, 300)} }))`
+  const clients = Array.from({ length: ${count} }, () => createClient())
+  await Promise.all(clients.map(async (client) => { ${retried(10, 300)} }))`
 
 /** Several bodies run at the same time, each on a host of its own. */
 const SENDERS: Record<string, string | string[]> = {

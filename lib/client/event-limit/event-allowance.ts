@@ -1,6 +1,6 @@
 /**
- * An event may be sent without asking the agent only if the token bucket for bursts has a token, or if the leaky buckets
- * for flows hold less than 2 s of gossip.
+ * An event may be sent without asking the agent only if the token bucket for bursts has a token, or if the leaky
+ * buckets for flows hold less than 2 s of gossip.
  */
 import type { Clock } from '../../support/clock'
 

@@ -1,4 +1,4 @@
-/** Once an event has to wait, all later ones wait behind it, and none is sent without a free slot in the agent's queue. */
+/** Once an event has to wait, all later ones wait behind it, and each needs a free slot in the agent's queue. */
 import { defer, finalize, Observable, type Subscriber, Subscription, switchMap } from 'rxjs'
 import { errorForCommand } from '../../connection/connection-errors'
 import { timeoutOf } from '../../connection/connection-options'
