@@ -16,6 +16,9 @@ async function largest(isAccepted: (size: number) => Promise<boolean>): Promise<
     if (await isAccepted(size)) fits = size
     else tooLarge = size
   }
+  // One in 32,768 queries has a random id below 65,536, which leaves 2 bytes more for the payload of the query and of
+  // its responses (serf/serf.go, `Query`). So the result must hold for a second query too.
+  while (!(await isAccepted(fits)) && fits > 0) fits--
   return fits
 }
 
@@ -73,9 +76,10 @@ describe.each(agentKinds)('the size limits of a $kind', ({ kind, startCluster })
 
     it('leave room in a response for what the name of the node and the relay do not need', async () => {
       using received = await listening(connection, connection.stream('query'))
+      let count = 0
       const roomInResponse = (relayFactor: number) =>
         largest(async (size) => {
-          const text = `${relayFactor} ${size}`
+          const text = String(count++)
           queries.add(connection.query('load', text, { relayFactor, timeout: 50_000 }).subscribe())
           const query = await received.find('the query', (candidate) => candidate.text === text)
           return succeeds(query.respond('x'.repeat(size)))
