@@ -45,6 +45,7 @@ const SENDERS: Record<string, string | string[]> = {
   '300 × 10 bytes, with retries, from each of 4 clients': workers(4),
   '300 × 10 bytes, with retries, from each of 6 clients': workers(6),
   '8 × 450 bytes a second, from each of 4 nodes': Array<string>(4).fill(flow(8, 450)),
+  '20 × 150 bytes a second, from each of 4 nodes': Array<string>(4).fill(flow(20, 150)),
   '1,000 × 440 bytes at once, each from a new client':
     'for (let count = 0; count < 1_000; count++) void send(createClient(), 440)',
 }
