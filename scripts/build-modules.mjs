@@ -29,6 +29,7 @@ export async function buildModules(folder) {
     target: 'node26',
     packages: 'external',
     minifyWhitespace: true,
+    minifySyntax: true,
     plugins: [importInsteadOfRequire, msgpackrInside, supervisorInside],
   })
 }
