@@ -1,6 +1,6 @@
 /**
  * The one listener of `exit` that all copies of serfx in a process share. `serfx/handler` is such a copy. It first
- * writes the requests that still wait, or they would be lost, and then warns of commands that were not sent.
+ * writes the queued requests of each open socket, or they would be lost, and then warns of commands that were not sent.
  */
 import { type UnsentCommands, warnOfUnsent } from './unsent-warnings'
 

@@ -6,7 +6,7 @@ import { warnOnce } from './warning'
 
 /** How long a command with an effect may still be subscribed after `await`, in ms. */
 const AFTER_AWAIT = 1_000
-/** How long a query's answers may wait for their turn, in ms. */
+/** How long a query's answers may wait to be subscribed, in ms. */
 const AFTER_QUERY = 5_000
 
 const WITH_EFFECT = new Set([...Array.from(CHANGES, methodOf), 'keepTags', 'drain', 'respond'])

@@ -69,7 +69,7 @@ export class EventSender {
     const bytes = gossipSizeOf(call)
     this.sharedAllowance?.count(bytes)
     this.allowance.count(bytes)
-    // The sample ends with its event, or it would keep the process alive while the agent is down.
+    // This `stats` is cancelled when its event ends, or it would keep the process alive while the agent is down.
     return sampling ? run(call).pipe(finalize(() => sampling.unsubscribe())) : run(call)
   }
 

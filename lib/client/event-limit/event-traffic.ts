@@ -8,14 +8,14 @@ import type { Dispatcher } from '../running/dispatcher'
 import type { OperationParts } from '../running/operation'
 import { ALLOWED_BACKLOG, type EventAllowance, EVENTS_PER_MS, MAX_BACKLOG } from './event-allowance'
 
-/** A flow samples the clock after this many of its own events. */
+/** A flow samples the Lamport clock after this many of its own events. */
 const SAMPLE_EVERY = 20
 /**
  * A sender is fast if it needs at most this many ms for those events, which makes about 30 a second. A slower one is
  * not the cause of a flood, and must not be refused because of one.
  */
 const FAST_WITHIN = 700
-/** A slow sender may send up to 100 events at once, and its pauses make up for them. */
+/** After a long enough pause, 100 events at once do not make a sender fast. */
 const MAX_PACE_TOKENS = 5 * FAST_WITHIN
 /** After a pause of this many ms, the allowance for bursts covers such events, so the pace is measured anew. */
 const IDLE_AFTER = 20_000
@@ -33,7 +33,7 @@ export class EventTraffic {
   private latest = { at: -Infinity, ltime: Infinity }
   /** The level of a leaky bucket: how many ms gossip needs for the events of all senders, going by their number. */
   private backlog = 0
-  /** A token bucket that gains one token each ms. Each sample takes `FAST_WITHIN`, so a fast sender empties it. */
+  /** A token bucket that gains one token each ms, and loses `FAST_WITHIN` at each sample. A fast sender empties it. */
   private paceTokens = 0
 
   constructor(
