@@ -36,6 +36,7 @@ it.each<[string, unknown, string]>([
   ['a promise', Promise.resolve('v2'), 'await it first'],
   ["a library's promise", { then: () => undefined }, 'await it first'],
   ['a Map', new Map([['version', 2]]), 'send Array.from(value) as JSON'],
+  ['an iterator', ['api'].values(), 'send Array.from(value) as JSON'],
   ['a Blob', new Blob(['v2']), 'get its text or bytes first'],
   [
     'a Float32Array',

@@ -110,7 +110,7 @@ describe('respond', () => {
 
   const [AS_JSON, AS_STREAM] = [
     'write JSON.stringify(value)',
-    'write Readable.from(value) to send all its values',
+    'write Readable.from(generator()) to send all its values',
   ]
 
   it.each<[string, () => unknown, string]>([
