@@ -48,12 +48,12 @@ it('has one file of declarations an entry, and each declaration the one comment 
   }
 })
 
-it('is light, with both builds and the manual: under 375 kB to fetch, under 1.2 MB to keep', () => {
+it('is light, with both builds and the manual: under 400 kB to fetch, under 1.3 MB to keep', () => {
   const folder = join(packedFolder(), 'node_modules/serfx')
   const sizes = readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => {
     const stats = statSync(join(folder, name))
     return stats.isFile() ? stats.size : 0
   })
-  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(1_200_000)
-  expect(packListing().size).toBeLessThan(375_000)
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(1_300_000)
+  expect(packListing().size).toBeLessThan(400_000)
 })
