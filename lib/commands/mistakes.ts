@@ -1,8 +1,8 @@
 /** Makes the methods of a client or connection refuse callbacks, and notice results that nobody uses. */
 import type { Observable } from 'rxjs'
 import { isPlainObject } from '../support/type-guards'
-import { TrackedObservable } from '../support/tracked-observable'
-import { onAwaited } from '../support/never-subscribed'
+import { TrackedObservable } from '../support/unsent/tracked-observable'
+import { onAwaited } from '../support/unsent/never-subscribed'
 
 type Method = (...given: unknown[]) => Observable<unknown>
 

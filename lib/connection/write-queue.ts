@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream'
 import { nextTurn } from '../support/next-turn'
-import { writeAtExit } from '../support/exit-hook'
+import { writeAtExit } from '../support/unsent/exit-hook'
 import { encodeAll, type WireValue } from '../protocol/writer'
 
 /** A request that has not been written yet. */

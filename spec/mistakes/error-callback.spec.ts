@@ -14,7 +14,7 @@ import {
   Subject,
   switchMap,
 } from 'rxjs'
-import { hasErrorCallback } from '../../lib/support/error-callback'
+import { hasErrorCallback } from '../../lib/support/unsent/error-callback'
 
 // These specs fail if a release of RxJS renames `destination` or `partialObserver`.
 

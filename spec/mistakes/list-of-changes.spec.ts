@@ -1,5 +1,5 @@
 import { COMMANDS } from '../../lib/protocol/commands'
-import { CHANGES } from '../../lib/support/unsent-changes'
+import { CHANGES } from '../../lib/support/unsent/unsent-changes'
 
 /** These are not sent again after a loss either, but they leave the agent and its cluster as they are. */
 const WITHOUT_CHANGE = ['handshake', 'auth', 'stop', 'query', 'respond']

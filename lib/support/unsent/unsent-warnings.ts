@@ -1,5 +1,5 @@
 /** The warnings of commands that were not sent. docs/internals/edge-cases.md lists the four cases. */
-import { warnAtExit } from './warning'
+import { warnAtExit } from '../warning'
 
 /** What never-subscribed.ts and unsent-changes.ts record for the exit. */
 export interface UnsentCommands {

@@ -2,7 +2,7 @@
 import { processState } from './exit-hook'
 import { CHANGES } from './unsent-changes'
 import { methodOf, neverSubscribed } from './unsent-warnings'
-import { warnOnce } from './warning'
+import { warnOnce } from '../warning'
 
 /** How long a command with an effect may still be subscribed after `await`, in ms. */
 const AFTER_AWAIT = 1_000

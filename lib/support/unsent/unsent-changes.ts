@@ -1,8 +1,8 @@
 /** Tracks the changes, such as an `event`, that have been subscribed but not written, for the warning at the exit. */
 import { processState, writeAtExit } from './exit-hook'
-import { nextTurn } from './next-turn'
+import { nextTurn } from '../next-turn'
 import { methodOf, notWritten } from './unsent-warnings'
-import { warnAtExit } from './warning'
+import { warnAtExit } from '../warning'
 
 /**
  * The commands that change something, as the wire names them. Scripts must not load protocol/commands.ts, so a spec

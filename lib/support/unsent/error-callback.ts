@@ -1,4 +1,4 @@
-import { isSubscription } from './type-guards'
+import { isSubscription } from '../type-guards'
 
 /**
  * An observer, or one of the objects that RxJS puts before it. RxJS has no public way from these to the observer, so a
