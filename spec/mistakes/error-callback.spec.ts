@@ -57,3 +57,19 @@ it("does not take a field of the program's own observer for a link", () => {
   expect(hasErrorCallback({ destination: console })).toBe(false)
   expect(hasErrorCallback({ destination: 'db-1', error: console.error })).toBe(true)
 })
+
+it.each([
+  [1, false],
+  [95, false],
+  [100, true],
+  [200, true],
+])(
+  'after %i rounds of a poll that calls itself, a bare subscribe counts as handled: %s',
+  (rounds, expected) => {
+    let found: boolean | undefined
+    const command$ = new Observable((subscriber) => void (found = hasErrorCallback(subscriber)))
+    const poll = (left: number): Source => (left === 0 ? command$ : of(left - 1).pipe(switchMap(poll)))
+    poll(rounds).subscribe()
+    expect(found).toBe(expected)
+  },
+)

@@ -13,12 +13,19 @@ interface Link {
 }
 
 /**
+ * A poll that calls itself grows by a link in each round, so following them all would make each round slower. A longer
+ * pipeline counts as handled, because the search then stops at a subscriber, which has a method `error`.
+ */
+const MAX_LINKS = 100
+
+/**
  * Whether the observer at the end of a pipeline has an `error` callback. An operator such as `merge` subscribes with a
  * subscriber that always has one, but only passes the error on.
  * @param observer The first argument of `subscribe`.
  */
 export function hasErrorCallback(observer: unknown): boolean {
   let link = observer as Link | null | undefined
-  while (link?.destination && isSubscription(link)) link = link.destination
+  for (let left = MAX_LINKS; left > 0 && link?.destination && isSubscription(link); left--)
+    link = link.destination
   return Boolean((link?.partialObserver ?? link)?.error)
 }
