@@ -28,10 +28,15 @@ it.each<[string, () => unknown, string]>([
   expect(call).toThrow(message)
 })
 
+const WITH_MAPS = 'write JSON.stringify(value), after converting any Map or Set in it'
+
 it.each<[string, unknown, string]>([
-  ['an object', { version: 2 }, 'write JSON.stringify(value)'],
-  ['a list', ['api'], 'write JSON.stringify(value)'],
+  ['an object', { version: 2 }, WITH_MAPS],
+  ['an object with a Map, like the result of gather', { values: new Map([['web-1', '0.7']]) }, WITH_MAPS],
+  ['a list', ['api'], WITH_MAPS],
   ['a number', 7, 'write JSON.stringify(value)'],
+  ['null', null, 'write JSON.stringify(value)'],
+  ['a Date', new Date(0), 'write JSON.stringify(value)'],
   ['an ArrayBuffer', new ArrayBuffer(4), 'write new Uint8Array(value)'],
   ['a promise', Promise.resolve('v2'), 'await it first'],
   ["a library's promise", { then: () => undefined }, 'await it first'],
@@ -58,6 +63,14 @@ it.each<[string, unknown, string]>([
   }
 })
 
+it('the advice for an object does not run its getters', () => {
+  using client = createClient()
+  const get = jest.fn()
+  const payload = Object.defineProperty({}, 'values', { get, enumerable: true })
+  expect(() => client.event('deploy', payload as never)).toThrow(WITH_MAPS)
+  expect(get).not.toHaveBeenCalled()
+})
+
 it('an object as the answer of respond is a TypeError that suggests JSON.stringify', async () => {
   await using agent = await TestAgent.start()
   using client = createClient({ port: agent.port })
@@ -66,5 +79,5 @@ it('an object as the answer of respond is a TypeError that suggests JSON.stringi
   observe(client.query('load'))
   await answering.ends()
   expect(answering.error).toBeInstanceOf(TypeError)
-  expect(answering.error).toHaveProperty('message', expect.stringContaining('JSON.stringify(value)'))
+  expect(answering.error).toHaveProperty('message', expect.stringContaining(WITH_MAPS))
 })

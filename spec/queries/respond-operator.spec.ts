@@ -109,7 +109,7 @@ describe('respond', () => {
   })
 
   const [AS_JSON, AS_STREAM] = [
-    'write JSON.stringify(value)',
+    'write JSON.stringify(value), after converting any Map or Set in it',
     'write Readable.from(generator()) to send all its values',
   ]
 
@@ -124,7 +124,7 @@ describe('respond', () => {
         })(),
       AS_JSON,
     ],
-    ['a Date', () => new Date(), AS_JSON],
+    ['a Date', () => new Date(), 'write JSON.stringify(value)'],
     ['a Set', () => new Set(['api']), 'send Array.from(value) as JSON'],
     ['an ArrayBuffer', () => new ArrayBuffer(4), 'write new Uint8Array(value)'],
     ['an iterator', () => ['api'].values(), AS_STREAM],
