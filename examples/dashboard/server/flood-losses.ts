@@ -1,8 +1,14 @@
 import type { QueryEvent, UserEvent } from 'serfx'
 
-/** An agent only drops events if this many wait for a stream. Source: agent/ipc_event_stream.go, `newEventStream`. */
+/**
+ * How many events an agent queues for a stream before it drops further ones. A flood that fits is not checked.
+ * Source: agent/ipc_event_stream.go, `newEventStream`.
+ */
 const QUEUE = 512
-/** An agent ignores an event that more than this many have overtaken. Source: serf/serf.go, `handleUserEvent`. */
+/**
+ * An agent discards an event whose ltime is at least this far behind its newest. Until then, a missing one can still
+ * arrive. Source: serf/serf.go, `handleUserEvent`.
+ */
 const OVERTAKEN = 512
 /** Events that arrive within this time count as one flood, in ms. */
 const WINDOW = 2_000
