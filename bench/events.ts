@@ -1,7 +1,7 @@
 /**
  * Counts how many events a client refuses, and how many of the others a node misses: `npm run bench:events`. Each row
- * has a cluster of its own, in Linux's network namespaces. `-- --hosts 10` changes its size, but one
- * host always sends nothing.
+ * has a cluster of its own, in Linux's network namespaces. `-- --hosts 10` changes its size, but one host always sends
+ * nothing. `-- --only batch` runs the rows with that word in their title.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -22,8 +22,13 @@ const unchecked = (body: string): string => `
   ${body}
   await sleep(1_000)
   client.close()`
+/** Like purge-pages.mjs in docs/delivery.md. */
 const retried = (bytes: number, events = 1_000): string => `
-  for (let count = 0; count < ${events}; count++) while (!(await send(client, ${bytes}))) await sleep(1_000)`
+  for (let count = 0; count < ${events}; count++) {
+    const pause = sleep(25)
+    while (!(await send(client, ${bytes}))) await sleep(1_000)
+    await pause
+  }`
 const workers = (count: number): string => `
   const clients = Array.from({ length: ${count} }, () => createClient())
   await Promise.all(clients.map(async (client) => { ${retried(10, 300)} }))`
@@ -39,11 +44,11 @@ const SENDERS: Record<string, string | string[]> = {
   '100 × 10 bytes a second': flow(100, 10),
   '14 × 450 bytes a second, over a Connection': unchecked(flow(14, 450)),
   '24 × 450 bytes a second, over a Connection': unchecked(flow(24, 450)),
-  '1,000 × 10 bytes, with retries': retried(10),
-  '1,000 × 150 bytes, with retries': retried(150),
-  '1,000 × 440 bytes, with retries': retried(440),
-  '300 × 10 bytes, with retries, from each of 4 clients': workers(4),
-  '300 × 10 bytes, with retries, from each of 6 clients': workers(6),
+  '1,000 × 10 bytes, as a batch': retried(10),
+  '1,000 × 150 bytes, as a batch': retried(150),
+  '1,000 × 440 bytes, as a batch': retried(440),
+  '300 × 10 bytes, as a batch, from each of 4 clients': workers(4),
+  '300 × 10 bytes, as a batch, from each of 6 clients': workers(6),
   '8 × 450 bytes a second, from each of 4 nodes': Array<string>(4).fill(flow(8, 450)),
   '20 × 150 bytes a second, from each of 4 nodes': Array<string>(4).fill(flow(20, 150)),
   '1,000 × 440 bytes at once, each from a new client':
@@ -86,13 +91,17 @@ async function measure(hosts: number, title: string, bodies: string[]): Promise<
 }
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { hosts: { type: 'string', default: '3' } } })
+  const { values } = parseArgs({
+    options: { hosts: { type: 'string', default: '3' }, only: { type: 'string', default: '' } },
+  })
   const hosts = Number(values.hosts)
   console.log(
     `| on ${hosts} hosts | accepted | refused | the worst node has missed |\n| --- | ---: | ---: | ---: |`,
   )
   // Clusters mostly wait, so several run at once.
-  const rows = Object.entries(SENDERS).values()
+  const rows = Object.entries(SENDERS)
+    .values()
+    .filter(([title]) => title.includes(values.only))
   const work = async (): Promise<void> => {
     for (const [title, body] of rows) await measure(hosts, title, [body].flat())
   }

@@ -170,6 +170,18 @@ it('newest-build.mjs keeps the newest build if older ones come again, which coal
   expect(program.output.stdout).toBe('deploying build 8\ndeploying build 9\n')
 })
 
+it('purge-pages.mjs sends every page, and at most 50 a second', async () => {
+  await using agent = await TestAgent.start()
+  const arrivals = new Map<string, number>()
+  agent.onUserEvent('page-changed', ({ text }) => void arrivals.set(text, performance.now()))
+  const purge = save('purge-pages.mjs', (code) => replaced(code, 'length: 1_000', 'length: 101'))
+  expect(await start(agent, purge).ended).toEqual({ status: 0, stdout: 'sent\n', stderr: '' })
+  await agent.drained()
+  expect(arrivals.size).toBe(101)
+  // A busy machine can only make this longer, because each event waits for the reply to the one before it.
+  expect(Number(arrivals.get('/page/100')) - Number(arrivals.get('/page/0'))).toBeGreaterThanOrEqual(2_000)
+})
+
 it('gaps.mjs prints events, and reports a gap after a restart of the agent', async () => {
   await using agent = await TestAgent.start()
   await using program = start(agent, save('gaps.mjs'))

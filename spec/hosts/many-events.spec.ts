@@ -8,7 +8,10 @@ import { needs } from '../support/run/needs'
 
 const { it } = needs('linux')
 
-jest.setTimeout(SPEC_TIMEOUT)
+/** The deadline for a sender that pauses after each event, and needs half a minute on a quiet machine. */
+const SLOW_SENDER = 300_000
+
+jest.setTimeout(SPEC_TIMEOUT + SLOW_SENDER)
 
 /** Waits until the reader has printed all events that its agent has accepted so far. */
 const catchUp = (host: Host, reader: Child, name: string): Promise<void> =>
@@ -104,7 +107,7 @@ it.concurrent('purge-pages.mjs gets a large batch to another host', async () => 
     "event('page-changed', page)",
     "event('page-' + page.slice(6))",
   )
-  await network.host(1).node(program).succeeded()
+  await network.host(1).node(program).succeeded(SLOW_SENDER)
   await eventually(() => expect(pagesOf(reader).size).toBeGreaterThanOrEqual(980))
 })
 
