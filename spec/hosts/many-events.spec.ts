@@ -72,15 +72,17 @@ it.concurrent(
 it.concurrent('ten events of 400 bytes a second are not refused, although the queue fills up', async () => {
   await using network = await startCluster(2)
   const reader = await startReader(network.host(2))
+  // With `concatMap`, events would pile up while the agent is slow, and then come as a burst.
   const sender = network.host(1).node(`
-    import { concatMap, interval, map, takeWhile } from 'rxjs'
+    import { concatMap, exhaustMap, interval, map, takeWhile } from 'rxjs'
     import { createClient } from 'serfx'
     const { event, stats } = createClient()
     const send = (page) => event('page-' + page, 'x'.repeat(400)).pipe(map(() => console.log('page-' + page)))
+    const sendAndAsk = (page) => send(page).pipe(concatMap(() => stats()))
     interval(100)
-      .pipe(concatMap(send), concatMap(() => stats()), takeWhile(({ serf }) => serf.event_queue < 280))
+      .pipe(exhaustMap(sendAndAsk), takeWhile(({ serf }) => serf.event_queue < 280))
       .subscribe()`)
-  await sender.succeeded()
+  await sender.succeeded(SLOW_SENDER)
   await eventually(() => expect(pagesOf(reader).size).toBeGreaterThanOrEqual(pagesOf(sender).size * 0.98))
 })
 
@@ -117,12 +119,13 @@ it.concurrent(
     await using network = await startCluster(2)
     const there = network.host(2)
     const reader = await startReader(there)
+    // All at once, because one by one a busy machine may send them no faster than gossip carries them.
     await network
       .host(1)
       .node(
-        `import { concatMap, range } from 'rxjs'
+        `import { mergeMap, range } from 'rxjs'
       import { connect } from 'serfx'
-      connect(({ event }) => range(2_000).pipe(concatMap((page) => event('page-' + page)))).subscribe()`,
+      connect(({ event }) => range(2_000).pipe(mergeMap((page) => event('page-' + page)))).subscribe()`,
       )
       .succeeded()
 
