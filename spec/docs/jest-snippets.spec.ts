@@ -22,6 +22,13 @@ function defineTests(code: string, defineTest: DefineTest): void {
 describe.each(shown)('$place', ({ code }) => defineTests(code, test))
 
 describe("the manual's test of a restart", () => {
+  // This clock gains 20 ms with each tick of a real timer. So if the process stands still, the second for which the
+  // test waits cannot run out before the service has read its reply, and has started its own timers.
+  beforeEach(() =>
+    jest.useFakeTimers({ advanceTimers: 20, doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] }),
+  )
+  afterEach(() => jest.useRealTimers())
+
   /** Runs that test with another service. */
   function runWith(piece: string, replacement: string): Promise<void> {
     const code = `

@@ -32,4 +32,4 @@ it("the manual's page of members connects again after a proxy has answered 502 a
   } finally {
     proxy.close().closeAllConnections()
   }
-}, 180_000)
+})

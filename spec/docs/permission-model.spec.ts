@@ -79,8 +79,8 @@ it('with the flags of the manual, an agent controls a job, and no answer has a w
   const state = async () => JSON.parse(await ask('check')) as { status: string }
 
   expect(await ask('start')).toBe('success')
-  expect(await state()).toMatchObject({ status: 'running' })
   await folder.sleeping(1)
+  expect(await state()).toMatchObject({ status: 'running' })
   expect(await ask('tail')).toBe(cwd)
   expect(await ask('stop')).toBe('success')
   await until('the end of the job', async () => (await state()).status === 'finished')

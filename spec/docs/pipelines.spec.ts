@@ -16,6 +16,10 @@ const page = readFileSync(join(__dirname, '../../docs/pipelines.md'), 'utf8')
 const deployed = (agent: SerfAgent, version: string) =>
   serf(agent, 'event', '-coalesce=false', 'deployed', version)
 
+/** On a busy machine, an answer can miss the agent's default deadline of 1.6 s. */
+const withLateDeadline = (code: string) =>
+  replaced(code, "gather('load')", "gather('load', '', { timeout: 50_000 })")
+
 const clients: Client[] = []
 afterEach(() => clients.splice(0).forEach((client) => client.close()))
 
@@ -179,14 +183,11 @@ describe('batches.mjs', () => {
 })
 
 describe('after-each-event.mjs', () => {
-  const patient = (code: string) =>
-    replaced(code, "gather('load')", "gather('load', '', { timeout: 50_000 })")
-
   it('prints only the answers that follow the newest event', async () => {
     await using agent = await SerfAgent.start({ name: 'web-1' })
     using connection = await opened(agent)
     using queries = await listening(connection, connection.stream('query:load'))
-    await using program = await streaming(agent, 'after-each-event.mjs', patient)
+    await using program = await streaming(agent, 'after-each-event.mjs', withLateDeadline)
     for (const count of [1, 2]) {
       await deployed(agent, `v${count}`)
       await queries.reaches(count)
@@ -200,7 +201,7 @@ describe('after-each-event.mjs', () => {
     await using agent = await SerfAgent.start({ name: 'web-1' })
     let asked = 0
     await answerLoad(agent, () => (++asked > 1 ? '0.7' : undefined))
-    await using program = await streaming(agent, 'after-each-event.mjs', patient)
+    await using program = await streaming(agent, 'after-each-event.mjs', withLateDeadline)
     await deployed(agent, 'v1')
     await until('the first query', () => asked)
     await using restarted = await agent.restarted()
@@ -222,7 +223,8 @@ describe('poll.mjs', () => {
     await using program = start(agent, save('poll.mjs', patient))
     await until('the query that gets no answer', () => asked === 3)
     await using restarted = await agent.restarted()
-    await program.printed('round 4\n')
+    // If the poll reconnects before the answering client, it first waits for the deadline of a query.
+    await until('the next round', () => program.output.stdout.includes('round 4\n'), 60_000)
     restarted.expectAlive()
     expect(program.output.stdout).toMatch(/^web-1 round 1\nweb-1 round 2\nweb-1 round 4\n/)
     expect(program.output.stderr).toMatch(/^gather: .* was lost/)
@@ -241,7 +243,7 @@ describe('poll.mjs', () => {
   needs('unix').it('ends with status 0 at SIGTERM, without waiting for the next round', async () => {
     await using agent = await SerfAgent.start({ name: 'web-1' })
     await answerLoad(agent, () => '0.7')
-    const slow = (code: string) => replaced(code, '10_000', '3_600_000')
+    const slow = (code: string) => withLateDeadline(replaced(code, '10_000', '3_600_000'))
     await using program = start(agent, save('poll.mjs', slow))
     await program.printed('web-1 0.7\n')
     program.child.kill('SIGTERM')
@@ -256,7 +258,7 @@ it("the page's shared result asks once, for early and late subscribers", async (
   const code = `import { firstValueFrom, shareReplay } from 'rxjs'
     import { createClient } from 'serfx'
     const client = createClient()
-    ${page.split('`').find((code) => code.startsWith('const load$')) ?? ''}
+    ${withLateDeadline(page.split('`').find((code) => code.startsWith('const load$')) ?? '')}
     const load = async () => (await firstValueFrom(load$)).values.get('web-1').text
     console.log(...(await Promise.all([load(), load()])), await load())`
   await using program = start(agent, '--input-type=module', '--eval', code)
@@ -270,7 +272,7 @@ it('poll.mjs with share() gives each round to all its subscribers', async () => 
   const shared = (code: string) =>
     `import { share } from 'rxjs'\n` +
     replaced(
-      replaced(code, '10_000', '100'),
+      withLateDeadline(replaced(code, '10_000', '100')),
       'takeUntil(client.draining$)',
       `takeUntil(client.draining$), share(),
        (poll$) => (poll$.subscribe(({ values }) => console.log('also', values.get('web-1').text)), poll$)`,

@@ -71,15 +71,19 @@ it('every-node.mjs does not take the output of another script for a success', as
     })
 })
 
+/** Gives disk.mjs another command. Its timeout is too short for Node to start on a busy machine. */
+const withCommand = (code: string, command: string) =>
+  replaced(code, "'df', ['-h', '/'], { timeout: 2_000 }", `${command}, { timeout: 60_000 }`)
+
 it.each([
   ['succeeds', `'node', ['-p', '"disk ok"']`, /^disk ok\n$/],
   ['fails', `'node', ['-p', 'process.exitCode = 2; "disk ok"']`, /^failed: /],
   ['is missing', "'./no-such-program', []", /^failed: .*ENOENT/],
 ])('disk.mjs answers and keeps running if its command %s', async (_, command, answer) => {
-  await using agent = await TestAgent.start({ queryTimeout: 20_000 })
+  await using agent = await TestAgent.start({ queryTimeout: 60_000 })
   await using program = start(
     agent,
-    save('disk.mjs', (code) => replaced(code, "'df', ['-h', '/']", command)),
+    save('disk.mjs', (code) => withCommand(code, command)),
   )
   await agent.streaming('query:disk')
   for (let round = 0; round < 2; round++) expect((await agent.query('disk'))?.text).toMatch(answer)
@@ -95,12 +99,8 @@ it.each([
     const page = readFileSync(join(root, 'docs/queries.md'), 'utf8')
     const advice = page.split('`').find((code) => code.startsWith('shorten(')) ?? ''
     const edit = (code: string) =>
-      replaced(
-        replaced(code, "'df', ['-h', '/']", command),
-        'onError: shorten',
-        `onError: (error) => ${advice}`,
-      )
-    await using agent = await TestAgent.start({ queryTimeout: 20_000 })
+      replaced(withCommand(code, command), 'onError: shorten', `onError: (error) => ${advice}`)
+    await using agent = await TestAgent.start({ queryTimeout: 60_000 })
     await using program = start(agent, save('disk.mjs', edit))
     await agent.streaming('query:disk')
     expect((await agent.query('disk'))?.text).toMatch(answer)
