@@ -14,7 +14,7 @@ describe('keepTags, on a real agent', () => {
   let observer: Client
   let clients: Client[]
   beforeEach(async () => {
-    agent = await SerfAgent.start({ name: 'web-1', tags: { zone: 'a' } })
+    agent = await SerfAgent.start({ name: 'web-1', tags: { zone: 'a' }, reloadable: true })
     clients = []
     observer = open()
   })
@@ -51,13 +51,16 @@ describe('keepTags, on a real agent', () => {
       agent = await agent.restarted()
       await kept.reaches(2)
       await hasTags({ zone: 'a', role: 'web', state: 'up' })
-      agent.signal('SIGHUP')
-      await kept.reaches(3)
       await valueOf(observer.tags({ role: 'db', own: 'x' }))
-      await kept.reaches(4)
+      await kept.reaches(3)
       await hasTags({ zone: 'a', role: 'web', state: 'up', own: 'x' })
       tags$.next({ role: 'web' })
+      await kept.reaches(4)
       await hasTags({ zone: 'a', role: 'web', own: 'x' })
+      // This comes last, because a repeated reload would remove `own` and add to the count.
+      await agent.reload()
+      await kept.reaches(5)
+      await hasTags({ zone: 'a', role: 'web' })
       tags$.next({ role: 'x'.repeat(600) })
       await kept.ends()
       expect(kept.error).toMatchObject({ code: 'AGENT_ERROR', command: 'tags' })
@@ -142,16 +145,18 @@ describe('keepTags, on a real agent', () => {
 
   needs('unix').it('loses no tag of four services of one node that restart all the time', async () => {
     const services = ['invoices', 'mails', 'reports', 'thumbnails']
-    await Promise.all(
+    // If one fails, the others must not go on with the agent of the next spec.
+    const outcomes = await Promise.allSettled(
       services.map(async (name) => {
         for (let start = 1; start <= 10; start++) {
           const client = open()
           await keep(client, { [name]: `start ${start}` })
           if (start < 10) client.close()
-          if (start === 5) agent.signal('SIGHUP')
+          if (start === 5) await agent.reload()
         }
       }),
     )
+    expect(outcomes.filter(({ status }) => status === 'rejected')).toEqual([])
     await hasTags({ zone: 'a', ...Object.fromEntries(services.map((name) => [name, 'start 10'])) })
   })
 })

@@ -1,9 +1,10 @@
 import { isUtf8 } from 'node:buffer'
-import { spawn, type ChildProcess } from 'node:child_process'
+import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { exactBytes } from '../../../lib/support/exact-text'
 import { freePort } from './free-port'
 import { opened } from './opened'
@@ -28,6 +29,11 @@ export interface SerfAgentOptions {
   /** The ports to listen on, for an agent that takes the place of another. Default: free ports. */
   port?: number
   bindPort?: number
+  /**
+   * For `reload()`. The agent then starts with SIGHUP ignored, because Serf accepts RPC connections before it handles
+   * signals. Source: agent/command.go, `Run`.
+   */
+  reloadable?: boolean
 }
 
 /** How Unix and Windows say that a port is taken. */
@@ -92,20 +98,27 @@ export class SerfAgent {
 
   static async #launch(options: SerfAgentOptions): Promise<SerfAgent> {
     const { name = 'node-a', tags = {}, authKey, encryptKey, config = {}, env = {}, cwd } = options
+    const serf = process.env['SERF_BIN'] ?? 'serf'
+    const ignoresSighup = options.reloadable && process.platform !== 'win32'
+    // Each shell has its own words for a missing program, and without-programs.ts looks for Node's.
+    if (ignoresSighup) await promisify(execFile)(serf, ['version'])
     const port = options.port ?? (await freePort())
     const bindPort = options.bindPort ?? (await freePort())
     const folder = mkdtempSync(join(tmpdir(), 'serfx-agent-'))
     const file = join(folder, 'agent.json')
     writeFileSync(file, JSON.stringify({ tags, rpc_auth: authKey, encrypt_key: encryptKey, ...config }))
     const gossip = `127.0.0.1:${bindPort}`
-    const [program, ...args] = withNodeName(name, [
-      process.env['SERF_BIN'] ?? 'serf',
+    const command = withNodeName(name, [
+      serf,
       'agent',
       `-bind=${gossip}`,
       `-rpc-addr=127.0.0.1:${port}`,
       `-profile=${options.profile ?? 'local'}`,
       `-config-file=${file}`,
     ])
+    const [program, ...args] = ignoresSighup
+      ? ['sh', '-c', `trap '' HUP; exec "$0" "$@"`, ...command]
+      : command
     const child = spawn(program, args, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...env },
@@ -145,6 +158,21 @@ export class SerfAgent {
 
   signal(signal: NodeJS.Signals): void {
     if (this.alive) this.child.kill(signal)
+  }
+
+  /**
+   * Repeats SIGHUP until the agent logs that it reloads its configuration, which resets its tags. That reload may not
+   * have ended yet, and the repeated signals may cause more.
+   */
+  async reload(): Promise<void> {
+    if (!this.options.reloadable) throw new Error('reload() needs the option reloadable')
+    const { length } = this.log
+    await until(`agent ${this.name} reloads`, () => {
+      this.expectAlive()
+      if (this.log.includes('Reloading configuration', length)) return true
+      this.signal('SIGHUP')
+      return false
+    })
   }
 
   /** Stops it with SIGSTOP, until SIGCONT, and waits until it has stopped. */
