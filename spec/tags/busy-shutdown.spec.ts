@@ -12,18 +12,24 @@ import { turn } from '../support/time/turn'
 import type { Packable } from '../support/wire/pack'
 
 describe('until of keepTags, on a real agent,', () => {
-  /** Keeps each set of tags with a call of its own. Returns a function that ends them all beside synchronous steps. */
+  /**
+   * Keeps each set of tags with a call of its own. Returns a function that ends them all beside at most `count`
+   * synchronous steps, and returns how many it has taken.
+   */
   async function keep(client: Client, ...tagSets: Record<string, string>[]) {
     const stop$ = new Subject<void>()
     const calls = tagSets.map((tags) => observe(client.keepTags(tags, { until: stop$ })))
     for (const call of calls) await call.reaches(1)
-    return async (step: number, count = Infinity): Promise<void> => {
+    await valueOf(client.stats()) // An agent takes commands in order, so the stream for other programs is there.
+    return async (step: number, count: number): Promise<number> => {
       stop$.next()
-      for (let done = 0; done < count && !calls.every(({ ended }) => ended); done++) {
+      let done = 0
+      for (; done < count && !calls.every(({ ended }) => ended); done++) {
         block(step)
         await turn()
       }
       for (const call of calls) expect(await call.ends()).toMatchObject({ completed: true })
+      return done
     }
   }
 
@@ -39,7 +45,7 @@ describe('until of keepTags, on a real agent,', () => {
     await using agent = await SerfAgent.start()
     using client = createClient({ port: agent.port })
     const stop = await keep(client, { role: 'web' }, { port: '80' })
-    await stop(1_000)
+    expect(await stop(1_000, 60)).toBeLessThan(60)
     expect((await valueOf(client.stats())).tags).toEqual({})
   })
 

@@ -30,10 +30,11 @@ describe('keepTags, on a real agent', () => {
     return client
   }
 
-  /** Keeps tags, and waits until they are set. */
+  /** Keeps tags, and waits until they are set and the client answers the other programs. */
   async function keep(client: Client, tags: Tags | Observable<Tags>, stop$: Observable<void> = NEVER) {
     const kept = observe(client.keepTags(tags, { until: stop$ }))
     await kept.reaches(1)
+    await valueOf(client.stats()) // An agent takes commands in order, so the stream is there.
     return kept
   }
 
@@ -198,9 +199,9 @@ describe('keepTags', () => {
     expect(seen.values).toHaveLength(3)
   })
 
-  // The manual clock needs some real time for each timer, so this spec can take over a minute under Wine.
   it('waits for the first connection without a limit, with waitOnFirstConnect', async () => {
-    const { client, agent, clock, node: own } = taggedNode({ waitOnFirstConnect: true, timeout: 1_000 })
+    // A shorter timeout means more attempts, and the manual clock needs some real time for each.
+    const { client, agent, clock, node: own } = taggedNode({ waitOnFirstConnect: true, timeout: 10_000 })
     agent.refusing = true
     const seen = observe(client.keepTags({ role: 'web' }))
     await clock.pass(600_000)
@@ -208,7 +209,7 @@ describe('keepTags', () => {
     agent.refusing = false
     await clock.pass(10_000)
     expect(own.tags).toEqual({ role: 'web' })
-  }, 180_000)
+  })
 
   it.each([
     'gives no reply to tags',

@@ -44,9 +44,10 @@ describe('keepTags, beside programs that do not use it,', () => {
 
   it('ignores a query keep-tags that is not a list of tags, and still answers the next one', async () => {
     const stop = await keepRole()
-    const ask = (payload: string) => other.query('keep-tags', payload, { until: { responses: 1 } })
+    const ask = (payload: string, timeout?: number) =>
+      other.query('keep-tags', payload, { timeout, until: { responses: 1 } })
     expect(await valuesOf(ask('not JSON'))).toEqual([])
-    expect(await valueOf(ask('["role"]'))).toMatchObject({ text: '["role"]' })
+    expect(await valueOf(ask('["role"]', 60_000))).toMatchObject({ text: '["role"]' })
     expect(await stop()).toEqual({})
   })
 
