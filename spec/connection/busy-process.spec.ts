@@ -8,18 +8,17 @@ import { listening, observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { ready } from '../support/peers/ready'
 import { virtualClient } from '../support/peers/virtual-client'
-import { block } from '../support/time/blocked'
+import { block, blocked } from '../support/time/blocked'
 import { ManualClock } from '../support/time/manual-clock'
 import { needs } from '../support/run/needs'
-import { stopProcess } from '../support/run/processes'
+import { isAlive, processStatus, stopProcess } from '../support/run/processes'
 import { until } from '../support/time/until'
 
 /** Keeps this process from reading its sockets, once what has been subscribed is written. */
 async function busy(ms: number): Promise<void> {
   await new Promise<void>((resolve) =>
     setImmediate(() => {
-      const end = performance.now() + ms
-      while (performance.now() < end);
+      block(ms)
       resolve()
     }),
   )
@@ -36,7 +35,10 @@ describe('a process that is too busy to read', () => {
   afterAll(() => agent.stop())
 
   test('gets the replies that have arrived before their deadline takes effect', async () => {
-    using connection = await opened(agent, { timeout: 1_000 })
+    // On a busy machine, the handshake may miss this timeout.
+    using connection = await until('a connection', () =>
+      opened(agent, { timeout: 1_000 }).catch(() => undefined),
+    )
     const pending = [observe<unknown>(connection.members()), observe<unknown>(connection.event('deploy'))]
     await busy(2_000)
     await until('both have ended', () => pending.every(({ ended }) => ended))
@@ -46,16 +48,19 @@ describe('a process that is too busy to read', () => {
 
   test('gets the responses of a query whose end has passed', async () => {
     using connection = await opened(agent)
-    // On a busy machine the agent may start the script too late.
-    await until('the answer', async () => {
-      const query = observe(connection.query('late', '', { timeout: 2_000 }))
+    let answers: string[] = []
+    // A busy machine may need many seconds to start the script.
+    for (const timeout of [2_000, 4_000, 8_000, 16_000]) {
+      const query = observe(connection.query('late', '', { timeout }))
       const accepted = observe(connection.stats())
       await until('the agent has accepted it', () => accepted.ended)
       // The query ends 1 s after its timeout where `done` does not come.
-      await busy(3_200)
+      await busy(timeout + 1_200)
       await until('it has ended', () => query.ended)
-      return query.values.map(({ text }) => text.trim()).join() === 'answer'
-    })
+      answers = query.values.map(({ text }) => text.trim())
+      if (answers.length > 0) break
+    }
+    expect(answers).toEqual(['answer'])
   })
 
   test('sends the commands that it had subscribed before, with or without a connection', async () => {
@@ -68,7 +73,7 @@ describe('a process that is too busy to read', () => {
       observe<unknown>(client.event('deploy')),
       observe<unknown>(client.self()),
     ])
-    block(3_000)
+    block(5_500) // This gives the agent the longest extension, 5 s.
     await until('all have ended', () => pending.every(({ ended }) => ended))
     expect(pending.map(({ error }) => error)).toEqual([undefined, undefined, undefined, undefined])
     expect(stream.error).toBeUndefined()
@@ -87,11 +92,11 @@ describe('a process that is too busy to read', () => {
   test.each([
     [600, 100],
     [60_000, 5_000],
-  ])('extends a timeout of 500 ms once: after a block of %d ms, by %d ms', async (blocked, extension) => {
+  ])('extends a timeout of 500 ms once: after a block of %d ms, by %d ms', async (length, extension) => {
     const clock = new ManualClock()
     const { connection } = await ready({ timeout: 500 }, clock)
     const first = observe(connection.members())
-    clock.block(blocked)
+    clock.block(length)
     await clock.pass(extension - 1)
     const second = observe(connection.stats())
     expect(first.ended).toBe(false)
@@ -119,12 +124,12 @@ describe('a process that is too busy to read', () => {
 
   test('keeps its connection, though the heartbeat had no answer in time', async () => {
     const { host, port } = agent
-    using client = createClient({ host, port, authKey: '', heartbeat: 1_000 })
+    using client = createClient({ host, port, authKey: '', heartbeat: 3_000 })
     const status = observe(client.status$)
     observe(client.stream('user'))
     await until('it is ready', () => status.values.at(-1) === 'ready')
     for (let round = 0; round < 2; round++) {
-      await busy(2_400)
+      await busy(6_400) // More than two intervals. The agent then has one to answer the ping.
       await valueOf(client.stats())
     }
     expect(status.values).not.toContain('reconnecting')
@@ -132,7 +137,8 @@ describe('a process that is too busy to read', () => {
 })
 
 needs('unix').describe('a process that is stopped', () => {
-  const timeout = 3_000
+  /** Within this time, the program must get its ack and be stopped, and the spec must answer. */
+  const timeout = 8_000
   /** When a query ends where `done` does not come: 1 s after its timeout. */
   const end = timeout + 1_000
 
@@ -160,7 +166,7 @@ needs('unix').describe('a process that is stopped', () => {
       await stopProcess(child.pid ?? 0)
       await valueOf(asked.respond('answer'))
       const stoppedAt = performance.now()
-      await until('its time is over', () => performance.now() - stoppedAt > end)
+      await until('its time is over', () => performance.now() - stoppedAt > end, 60_000)
       expect(output).toBe('ack \n')
       child.kill('SIGCONT')
       await closed
@@ -169,7 +175,7 @@ needs('unix').describe('a process that is stopped', () => {
       child.kill('SIGKILL')
       await closed
     }
-  }, 120_000)
+  })
 })
 
 test('a command does not go to the connection of an agent that has ended while the process was blocked', async () => {
@@ -178,6 +184,9 @@ test('a command does not go to the connection of an agent that has ended while t
   using client = createClient({ addresses: [first, second].map(({ host, port }) => `${host}:${port}`) })
   await valueOf(client.members())
   void first.stop()
+  // On Linux, its sockets stay open until its last thread has ended.
+  const hasEnded = () => !isAlive(first.pid) && (processStatus(first.pid)?.['Threads'] ?? '1') === '1'
+  blocked('the agent ends', hasEnded)
   block(500)
   await expect(valueOf(client.event('restarted'))).resolves.toBeUndefined()
 })

@@ -119,7 +119,7 @@ describe.each(agentKinds)('one socket, on $kind', ({ start }) => {
     expect(responses.map(({ text }) => Number(text)).sort((a, b) => a - b)).toEqual(many.slice(0, 20))
     await until('all events have come', () => events.values.length >= 50)
     expect(events.values.map(({ text }) => Number(text))).toEqual(many.slice(0, 50))
-    expect(queries.values).toHaveLength(20)
+    expect(await queries.reaches(20)).toHaveLength(20)
     await until('all are answered', () => answers.values.length === 20)
     expect(lines.error).toBeUndefined()
     agent.expectAlive()
