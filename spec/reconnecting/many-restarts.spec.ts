@@ -21,7 +21,7 @@ it('while an agent restarts 50 times, every request ends once, and every stream 
   const socketsBefore = sockets()
   let agent = await SerfAgent.start({ name: 'storm' })
   const { host, port, gossip } = agent
-  const client = createClient({ host, port, timeout: 20_000, reconnect: { initialDelay: 10, maxDelay: 100 } })
+  using client = createClient({ host, port, timeout: 20_000, reconnect: { initialDelay: 10, maxDelay: 100 } })
   // Before there has been a connection, a failed attempt is an error.
   await valueOf(client.members())
   const streams = Array.from({ length: 100 }, (_, index) =>
@@ -42,7 +42,7 @@ it('while an agent restarts 50 times, every request ends once, and every stream 
     const request = count % 10 === 0 ? others[(count / 10) % others.length] : cheap[count % cheap.length]
     if (request) requests.push(observe<unknown>(request()))
   }
-  const ticker = setInterval(() => Array.from({ length: AT_ONCE }, send), 10)
+  using ticker = setInterval(() => Array.from({ length: AT_ONCE }, send), 10)
   for (let restart = 0; restart < RESTARTS; restart++) {
     // It may have crashed before, as agents do when streams come and go under load.
     await agent.stop().catch(() => undefined)

@@ -64,7 +64,7 @@ describe('a script ends by itself', () => {
     ['with its answer', 'return (await firstValueFrom(createClient(where).members())).length', '1'],
     [
       'with the heartbeat on',
-      'return (await firstValueFrom(createClient({ ...where, heartbeat: 50 }).members())).length',
+      'return (await firstValueFrom(createClient({ ...where, heartbeat: 5_000 }).members())).length',
       '1',
     ],
     [
