@@ -6,14 +6,16 @@ import { text } from 'node:stream/consumers'
 import { withoutSerf } from '../support/run/processes'
 import type { Plan } from './plan'
 
+/** @param timeout Shorter than that of the spec, so that a run which hangs does not outlive it. */
 export async function random(
   args: string[],
   nodeOptions: string[] = [],
+  timeout = 170_000,
 ): Promise<{ status: unknown; output: string }> {
   const child = spawn(process.execPath, [...nodeOptions, '--import', 'tsx', 'spec/random/run.ts', ...args], {
     cwd: join(__dirname, '../..'),
     env: withoutSerf(process.env),
-    timeout: 400_000,
+    timeout,
   })
   const [stdout, stderr, [status]] = await Promise.all([
     text(child.stdout),

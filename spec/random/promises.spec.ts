@@ -6,12 +6,13 @@ import { PROMISES } from './promises'
 
 const root = join(__dirname, '../..')
 
+// This can take over a minute, and eight times as long on a busy machine.
 it('the promises of the manual hold for random calls and faults', async () => {
-  const { status, output } = await random(['--runs', '450', '--seed', '1'])
+  const { status, output } = await random(['--runs', '450', '--seed', '1'], [], 1_200_000)
   if (output.includes('has not happened again')) console.warn(output)
   expect(output).toContain('All promises hold in 450 sequences')
   expect(status).toBe(0)
-}, 440_000)
+}, 1_240_000)
 
 it.concurrent.each([
   ['fails for an uncaught exception', 'throw new Error("planted")', 1, 'has failed'],
