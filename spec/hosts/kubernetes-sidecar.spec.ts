@@ -1,4 +1,5 @@
 import { dirname } from 'node:path'
+import { runAgent, untilRunning } from '../support/hosts/agent-process'
 import { type Child, PATH } from '../support/hosts/child'
 import { allAlive, FIRST_KEY, KEYRING, serfMembers } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
@@ -37,7 +38,8 @@ async function startSidecar(host: Host, pods: readonly Host[], ...flags: string[
   const script = replaced(withPathsOf(host, fromConfigMap('agent.sh')), 'sleep 30', PAUSE)
   // Without RESOLV_MULTI, glibc may read only the first address of a name from /etc/hosts (host.conf(5)).
   const env = { PATH: pathWithSerf(host), RESOLV_MULTI: 'on' }
-  const sidecar = host.run(['sh', host.write('/etc/serf/agent.sh', script), ...flags], env)
+  const sidecar = runAgent(host, ['sh', host.write('/etc/serf/agent.sh', script), ...flags], env)
+  await untilRunning(sidecar)
   await sidecar.printed('Join completed')
   await sidecar.printed('paused')
   return sidecar

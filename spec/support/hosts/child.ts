@@ -1,5 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { readdirSync } from 'node:fs'
+import { constants } from 'node:os'
 import { dirname } from 'node:path'
 import { endProcess, processStatus } from '../run/processes'
 import { until } from '../time/until'
@@ -62,16 +63,28 @@ export class Child {
     return this.lines
   }
 
-  /** Sends a signal to the program. It is the child of `nsenter`, which does not pass signals on. */
+  /** Waits until the program has a handler for this signal, or has ended. */
+  async catches(signal: NodeJS.Signals): Promise<void> {
+    const bit = 1n << BigInt(constants.signals[signal] - 1)
+    const caught = () => BigInt(`0x${processStatus(this.#program() ?? NaN)?.['SigCgt'] ?? 0}`)
+    await this.#until(`catch ${signal}`, () => (caught() & bit) !== 0n || this.status !== undefined, DEADLINE)
+  }
+
+  /** Sends a signal to the program. */
   signal(signal: 'SIGHUP' | 'SIGINT' | 'SIGTERM' | 'SIGKILL'): void {
-    const isChild = (pid: number): boolean => pid > 0 && processStatus(pid)?.['PPid'] === String(this.pid)
-    const program = this.status === undefined ? readdirSync('/proc').map(Number).find(isChild) : undefined
+    const program = this.#program()
     if (program === undefined) throw this.#failure(`is not running, and cannot get ${signal}`)
     endProcess(program, signal)
   }
 
   endInput(): void {
     this.#process.stdin.end()
+  }
+
+  /** The pid of the program. It is the child of `nsenter`, which does not pass signals on. */
+  #program(): number | undefined {
+    const isChild = (pid: number): boolean => pid > 0 && processStatus(pid)?.['PPid'] === String(this.pid)
+    return this.status === undefined ? readdirSync('/proc').map(Number).find(isChild) : undefined
   }
 
   async #until(what: string, condition: () => boolean, deadline: number): Promise<void> {

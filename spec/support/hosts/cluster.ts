@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { runAgent, untilRunning } from './agent-process'
 import type { Child } from './child'
 import { eventually } from './eventually'
 import type { Family, Host } from './host'
@@ -50,7 +51,7 @@ export async function startCluster(size: number, options: ClusterOptions = {}): 
  */
 export async function startAgent(network: Network, host: Host, config: Config = {}): Promise<Child> {
   const agent = spawnAgent(network, host, config)
-  await agent.printed('Serf agent running')
+  await untilRunning(agent)
   return agent
 }
 
@@ -62,7 +63,7 @@ export function spawnAgent(network: Network, host: Host, config: Config = {}): C
   const file = host.write('/etc/serf/serf.json', JSON.stringify({ ...recommended, ...own, ...config }))
   if (!existsSync(join(host.folder, KEYRING))) host.write(KEYRING, JSON.stringify([FIRST_KEY]))
   host.env['SERF_RPC_AUTH'] = recommended.rpc_auth
-  const agent = host.serf('agent', `-config-file=${file}`)
+  const agent = runAgent(host, [process.env['SERF_BIN'] ?? 'serf', 'agent', `-config-file=${file}`])
   agents.set(host, agent)
   return agent
 }
