@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { agentOf, allAlive, serfMembers, startAgent, startCluster } from '../support/hosts/cluster'
+import { allAlive, startAgent, startCluster, stopAgent } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { runFromManual } from '../support/hosts/manual'
@@ -16,15 +16,6 @@ function joinFromManual(): string[] {
   const [, words] = /`serf\s+(join\s[^`]+)`/.exec(page) ?? []
   if (words === undefined) throw new Error('production.md has no `serf join` with addresses')
   return words.split(/\s+/)
-}
-
-/** Stops the agent of `host`, and waits until `observers` list it as `left`. */
-async function stopAgent(host: Host, observers: readonly Host[]): Promise<void> {
-  agentOf(host).signal('SIGTERM')
-  await agentOf(host).ended()
-  const left = expect.objectContaining({ name: host.name, status: 'left' })
-  for (const observer of observers)
-    await eventually(async () => expect(await serfMembers(observer)).toContainEqual(left))
 }
 
 /** The status and the output of `failed.mjs` on each host. */

@@ -6,6 +6,7 @@ import {
   startAgent,
   startAgentAlone,
   startCluster,
+  stopAgent,
 } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
@@ -65,8 +66,10 @@ async function block(host: Host, protocol: 'tcp' | 'udp'): Promise<void> {
 /** Restarts this host's agent. It throws unless step 5 asks for that, and for a check on the same host. */
 async function restart(network: Network, host: Host, config?: Config): Promise<void> {
   fromPage('production.md', /(restart the agents) one by one, and repeat the check on each restarted machine/)
-  agentOf(host).signal('SIGTERM')
-  await agentOf(host).ended()
+  // An agent exits after 3 s even if its leave is not complete (agent/command.go, `gracefulTimeout`). The others would
+  // then still probe it, and find the new agent.
+  const others = network.hosts.filter((other) => other !== host)
+  await stopAgent(host, others)
   await startAgent(network, host, config)
 }
 

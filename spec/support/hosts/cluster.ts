@@ -85,6 +85,17 @@ export async function killAgent(host: Host): Promise<void> {
   await agentOf(host).ended()
 }
 
+/** Stops the agent of `host`, and waits until `observers` list it as `left`. */
+export async function stopAgent(host: Host, observers: readonly Host[]): Promise<void> {
+  agentOf(host).signal('SIGTERM')
+  await agentOf(host).ended()
+  for (const observer of observers)
+    await eventually(async () => {
+      const member = (await serfMembers(observer)).find(({ name }) => name === host.name)
+      assert.equal(member?.status, 'left')
+    })
+}
+
 /** Waits until the agents of `observers` have logged that `host` has failed. */
 export async function untilFailed(host: Host, ...observers: Host[]): Promise<void> {
   for (const observer of observers) await agentOf(observer).printed(`EventMemberFailed: ${host.name}`)
