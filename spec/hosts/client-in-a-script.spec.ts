@@ -1,4 +1,4 @@
-import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { fromManual, fromPage, replaced } from '../support/hosts/manual'
 import { Network } from '../support/hosts/network'
@@ -40,8 +40,10 @@ async function reachedAgent(
 
   const ask = `
     import { createClient } from 'serfx'
-    createClient({ host: '${ADDRESS}', authKey: '${key}' }).ask('own', 'who').subscribe(({ text }) => console.log(text))`
-  return eventually(async () => (await host.node(ask).succeeded()).join())
+    createClient({ host: '${ADDRESS}', authKey: '${key}' })
+      .ask('own', 'who', '', { timeout: 90_000 })
+      .subscribe(({ text }) => console.log(text))`
+  return (await host.node(ask).succeeded()).join()
 }
 
 it.concurrent('without SERF_RPC_ADDR, a script reaches the default agent instead of its own', async () => {
