@@ -3,7 +3,7 @@ import { type Child, PATH } from '../support/hosts/child'
 import { serfMembers } from '../support/hosts/cluster'
 import { eventually, SPEC_TIMEOUT } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
-import { fromManual, replaced } from '../support/hosts/manual'
+import { fromManual, gracefulShutdownUntilGo } from '../support/hosts/manual'
 import { Network } from '../support/hosts/network'
 import { needs } from '../support/run/needs'
 import { quote } from '../support/run/quote'
@@ -29,12 +29,10 @@ async function start(network: Network, command: readonly string[], newline = '\n
 /** Starts graceful-shutdown.mjs with start.sh. Its pause lasts until the spec writes the file `go`. */
 async function startService(network: Network, newline?: string): Promise<Child> {
   await network.host(2).serf('agent').printed('Serf agent running')
-  const pause = "timer(0, 50).pipe(first(() => existsSync('go')))"
   const code = `
-    import { existsSync, writeFileSync } from 'node:fs'
-    import { first } from 'rxjs'
+    import { writeFileSync } from 'node:fs'
     writeFileSync('program.pid', String(process.pid))
-    ${replaced(fromManual('graceful-shutdown.mjs'), 'timer(10_000)', pause)}`
+    ${gracefulShutdownUntilGo()}`
   const script = await start(network, ['node', network.host(1).write('my service.mjs', code)], newline)
   await listedAs(network, 'alive', { role: 'web', port: '8080' })
   return script

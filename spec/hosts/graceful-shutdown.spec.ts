@@ -70,8 +70,9 @@ it.concurrent.each<Family>([4, 6])(
     service.signal('SIGTERM')
     // A connection that is still open when the server closes could be cut just as a request is on its way.
     await keepingAlive.printed(`${staying.address}\n`)
-    const stillServes = `console.log((await fetch('http://${stopping.urlHost}:8080/')).status)`
-    expect(await calling.node(stillServes).succeeded()).toEqual(['200'])
+    // With curl, because on a busy machine Node could need the rest of the pause to start.
+    const stillServes = calling.run(['curl', '-fsSg', `http://${stopping.urlHost}:8080/`])
+    expect(await stillServes.succeeded()).toEqual(['hello'])
     await service.succeeded()
     for (const each of callers) {
       await each.printed(new RegExp(`^(.*\\n){${each.lines.length + 10}}`))

@@ -115,6 +115,15 @@ export function replaced(code: string, piece: string, replacement: string): stri
 /** Takes the pause after each node out of rolling-restart.mjs. */
 export const withoutPause = (code: string): string => replaced(code, 'pause = 15_000', 'pause = 0')
 
+/** graceful-shutdown.mjs with a pause that lasts until the spec writes the file `go`. */
+export function gracefulShutdownUntilGo(): string {
+  const pause = "timer(0, 50).pipe(first(() => existsSync('go')))"
+  return `
+    import { existsSync } from 'node:fs'
+    import { first } from 'rxjs'
+    ${replaced(fromManual('graceful-shutdown.mjs'), 'timer(10_000)', pause)}`
+}
+
 /** Pastes programs into one file, as a reader would: with each import once, and only the first client. */
 export function pastedTogether(first: string, ...others: string[]): string {
   const code = [first, ...others.map((other) => other.replace(/^const client = .*\n/m, ''))].join('\n')
