@@ -61,7 +61,8 @@ it.concurrent('nginx sends a GET that times out to each server only once', async
 })
 
 it.concurrent('nginx avoids a service that hangs, although its agent is alive', async () => {
-  await using hosts = await startHosts({ location: 'proxy_read_timeout 2s;' })
+  // The healthy service must always answer within this time, or nginx avoids it too.
+  await using hosts = await startHosts({ location: 'proxy_read_timeout 10s;' })
   const [healthy, hung] = hosts.web as [Host, Host]
   hung.write('hang', '')
   // nginx would repeat a GET at the other server, which hides the failure.

@@ -31,7 +31,8 @@ it.concurrent(
     const [here, config] = [network.host(1), { tags: { role: 'db' } }]
     for (const host of network.hosts.slice(0, 2)) await startAgent(network, host, config)
     const waiting = here.node(fromManual('wait-for-members.mjs'))
-    const impatient = replaced(fromManual('wait-for-members.mjs'), '120_000', '2_000')
+    // The program without an agent must have failed to connect within this time, to know the reason.
+    const impatient = replaced(fromManual('wait-for-members.mjs'), '120_000', '10_000')
     const [tooFew, noAgent] = [here.node(impatient), network.host(3).node(impatient)]
     expect([await tooFew.ended(), await noAgent.ended()]).toEqual([1, 1])
     expect(tooFew.stderr).toMatch(/^did not find three databases: .*\n$/)

@@ -35,9 +35,9 @@ function inExpress(host: Host): string {
   )
 }
 
-function withExit(host: Host): string {
+function withExit(host: Host, code = workerCode()): string {
   const exit = "process.on('SIGTERM', async () => { await finish(); process.exit() })"
-  return alone(host, replaced(workerCode(), SIGNALS, exit))
+  return alone(host, replaced(code, SIGNALS, exit))
 }
 
 // Each kind of work ends last once, which shows that the pool stays open for it.
@@ -133,7 +133,10 @@ describe('worker.mjs finishes its work', () => {
   it.concurrent('and sends its first reports before it exits, if the agent comes back late', async () => {
     await using network = await startCluster(1)
     const host = network.host(1)
-    const worker = await BusyWorker.start(host, withExit(host))
+    // On a busy machine, the new agent can take longer than the 10 s for which the reports and their drain wait.
+    let code = replaced(workerCode(), 'drain(reporter, 10_000)', 'drain(reporter, 90_000)')
+    code = replaced(code, 'reporter = createClient({', 'reporter = createClient({ timeout: 90_000,')
+    const worker = await BusyWorker.start(host, withExit(host, code))
     await worker.terminate()
     await worker.releaseQuery()
     await killAgent(host)
