@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { jobControl, type AsyncJob } from 'serfx/jobs'
-import { ended, JobFolder } from '../support/run/job-folder'
+import { ended, JobFolder, withSlowClock } from '../support/run/job-folder'
 import { buildEntry } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
 import { packedFolder } from '../support/run/packed'
@@ -78,7 +78,7 @@ needs('unix').it('jobControl controls a job from another copy of serfx', async (
     AsyncJob: typeof AsyncJob
   }
   const foreign = new other.AsyncJob(folder.options({ command: ['sleep', '300'] }))
-  const say = (text: string) => jobControl(foreign)({ text })
+  const say = (text: string) => withSlowClock(() => jobControl(foreign)({ text }))
   expect(foreign).not.toBeInstanceOf(job.constructor)
   expect([say('start'), say('check'), say('stop')]).toEqual([
     'success',

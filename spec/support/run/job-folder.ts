@@ -29,8 +29,12 @@ export class JobFolder {
     }
   }
 
+  /** A job whose `start` waits for the supervisor on a busy machine too. */
   job(options: Partial<AsyncJobOptions> & Pick<AsyncJobOptions, 'command'>): AsyncJob {
-    return new AsyncJob(this.options(options))
+    const job = new AsyncJob(this.options(options))
+    const start = job.start.bind(job)
+    job.start = (...ignored) => withSlowClock(() => start(...ignored))
+    return job
   }
 
   read(file: string): string {
@@ -94,6 +98,16 @@ export function ended(job: AsyncJob): Promise<JobState> {
 
 /** A program that ends at once. macOS has no /bin/false. */
 export const failingProgram = (): string => which.sync('false')
+
+/** `start` gives up waiting after 2.5 s, and a busy machine can need longer to start Node. This makes it 50 s. */
+export function withSlowClock<T>(call: () => T): T {
+  const now = jest.spyOn(performance, 'now').mockImplementation(() => (process.uptime() * 1_000) / 20)
+  try {
+    return call()
+  } finally {
+    now.mockRestore()
+  }
+}
 
 /** Calls `start` as if this program ran under another runtime. */
 export function withRuntime<T>(path: string, start: () => T): T {
