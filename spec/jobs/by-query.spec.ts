@@ -5,7 +5,7 @@ import { jobControl, type AsyncJobOptions, type JobState } from 'serfx/jobs'
 import { askOnce } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
-import { ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import { AN_HOUR, ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { quote } from '../support/run/quote'
 import { until } from '../support/time/until'
@@ -65,7 +65,8 @@ it('jobs are started, checked and killed by queries, and run on when their agent
 })
 
 it('restart starts a job that has ended, and says so if the job is still being stopped: wait, or kill it', async () => {
-  const { job, ask } = control({ command: 'trap "" TERM; echo up; while :; do sleep 0.05; done' })
+  const command = 'trap "" TERM; echo up; while :; do sleep 0.05; done'
+  const { job, ask } = control({ command, forceKillAfterDelay: AN_HOUR })
   expect(ask(' start\n')).toBe('success')
   await runs(job)
   await until('its trap is set', () => folder.read('out') === 'up\n')

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AsyncJob } from 'serfx/jobs'
-import { ended, JobFolder } from '../support/run/job-folder'
+import { AN_HOUR, ended, JobFolder } from '../support/run/job-folder'
 import { FIXTURES } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
 import { isAlive } from '../support/run/processes'
@@ -30,10 +30,12 @@ needs('linux').it.each([
     writeFileSync(folder.at('work'), WORK)
     writeFileSync(folder.at('clean-up'), CLEAN_UP)
     writeFileSync(folder.at('steps'), String(steps))
-    const job = folder.job({ command: 'sh work && echo done', cwd: folder.path, forceKillAfterDelay: 3_000 })
+    const job = folder.job({ command: 'sh work && echo done', cwd: folder.path, forceKillAfterDelay: 300 })
     folder.withPreload(join(FIXTURES, 'hand-over-during-list.cjs'), () => job.start())
     await until('the trap is set', () => existsSync(folder.at('ready')))
     expect(job.stop()).toBe('success')
+    await until('the last step runs', () => existsSync(folder.at('begun-0')))
+    folder.releaseTimers(job)
     expect(await ended(job)).toMatchObject({ status: 'finished', signal: 'SIGTERM' })
     expect(isAlive(Number(folder.read('pid-0')))).toBe(false)
   },
@@ -42,8 +44,8 @@ needs('linux').it.each([
 needs('unix').describe('a command that ends politely at SIGTERM', () => {
   async function stateAfter(status: number, end: (job: AsyncJob) => unknown, timeout = 0) {
     const command = `trap 'exit ${status}' TERM; : >ready; while :; do sleep 0.05; done`
-    const job = folder.job({ command, cwd: folder.path, timeout })
-    job.start()
+    const job = folder.job({ command, cwd: folder.path, timeout, forceKillAfterDelay: AN_HOUR })
+    folder.withPreload(join(FIXTURES, 'held-timers.cjs'), () => job.start())
     await until('the trap is set', () => existsSync(folder.at('ready')))
     end(job)
     const { exitstatus, signal, timedOut } = await ended(job)
@@ -55,7 +57,10 @@ needs('unix').describe('a command that ends politely at SIGTERM', () => {
   })
 
   it('is no success after its timeout', async () => {
-    expect(await stateAfter(0, () => undefined, 2_000)).toEqual({ signal: 'SIGTERM', timedOut: true })
+    expect(await stateAfter(0, (job) => folder.releaseTimers(job), 100)).toEqual({
+      signal: 'SIGTERM',
+      timedOut: true,
+    })
   })
 
   it('keeps any other status', async () => {

@@ -10,6 +10,9 @@ import { endProcess } from './processes'
 import { quote } from './quote'
 import { temporaryFolder } from './run-folder'
 
+/** A `forceKillAfterDelay` that no spec reaches. A busy machine can need more than the default of 5 s. */
+export const AN_HOUR = 3_600_000
+
 /** A folder for the jobs of one spec. It finds their processes that are left, and ends them. */
 export class JobFolder {
   readonly path = temporaryFolder('serfx-jobs-')
@@ -60,6 +63,11 @@ export class JobFolder {
     const script = `#!/bin/sh\nSTEP_FOLDER=${quote(this.path)} exec ${node} "$@"\n`
     writeFileSync(this.at('node'), script, { mode: 0o755 })
     return withRuntime(this.at('node'), call)
+  }
+
+  /** Lets the timers of a supervisor fire that has loaded held-timers.cjs. */
+  releaseTimers(job: AsyncJob): void {
+    writeFileSync(this.at(`release-${job.state().ppid}`), '')
   }
 
   async noProcessLeft(): Promise<void> {
