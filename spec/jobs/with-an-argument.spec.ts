@@ -60,6 +60,7 @@ needs('unix').describe('install.mjs of the manual', () => {
 
   it('needs no version for check, tail and stop', async () => {
     expect(await ask('start v1.2.3')).toBe('success')
+    await until('the job runs', async () => (await check()).status !== 'invoking')
     await until('the installer prints', async () => (await ask('tail')) === 'installing v1.2.3')
     expect(await check()).toMatchObject({ status: 'running', name: 'v1.2.3' })
     expect(await ask('stop')).toBe('success')

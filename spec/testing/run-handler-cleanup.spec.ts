@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { JobFolder } from '../support/run/job-folder'
+import { JobFolder, runs } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { packedFolder } from '../support/run/packed'
 import { endProcess, isAlive } from '../support/run/processes'
@@ -72,6 +72,7 @@ needs('linux').it(
     const start = `new (require('serfx/jobs').AsyncJob)(${JSON.stringify(options)}).start()`
     const test = startTest(run(`"$NODE" -e "$START"; ${HANGS}`), { NODE: process.execPath, START: start })
     await folder.sleeping(4)
+    await runs(folder.job(options))
     endProcess(-test.pid, 'SIGINT')
     await until('only the job and its supervisor are left', () => folder.processes().length === 2)
     expect(folder.job(options).state().status).toBe('running')
