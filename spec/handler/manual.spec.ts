@@ -46,7 +46,12 @@ describe('in the manual,', () => {
 
   it('the test of a script passes', async () => {
     save('upcase.test.mjs', 'it tests upcase.mjs', (code) =>
-      replaced(code, './upcase.mjs', scriptCommand('upcase.mjs')),
+      // A busy machine can need more than the default of 10 s to start Node.
+      replaced(
+        replaced(code, './upcase.mjs', scriptCommand('upcase.mjs')),
+        "'foo' }",
+        "'foo' }, { timeout: 50_000 }",
+      ),
     )
     const words = ['--test', '--test-reporter=tap', 'upcase.test.mjs']
     const { stdout } = await promisify(execFile)(process.execPath, words, { cwd })

@@ -21,7 +21,7 @@ export function ask(
  * late.
  */
 export async function askUntilAnswered(agent: SerfAgent, name: string, payload: string): Promise<string> {
-  for (const seconds of [2, 4, 8, 16]) {
+  for (const seconds of [2, 4, 8, 16, 60]) {
     const answer = await ask(agent, name, payload, seconds)
     if (answer !== undefined) return answer
   }
@@ -30,7 +30,7 @@ export async function askUntilAnswered(agent: SerfAgent, name: string, payload: 
 
 /** Queries once, for what a handler must not do twice. */
 export async function askOnce(agent: SerfAgent, name: string, payload: string): Promise<string> {
-  const answer = await ask(agent, name, payload, 15)
+  const answer = await ask(agent, name, payload, 60)
   if (answer === undefined) throw new Error(`no answer to ${payload}:\n${agent.log.slice(-2000)}`)
   return answer
 }
