@@ -49,6 +49,9 @@ describe.each(Object.keys(AGENTS) as AgentKind[])(
       agent = await TestAgent.start({ ...options, members: [own] })
     })
     afterAll(() => agent.stop())
+    // One scene must answer a query within a second. This clock stands still whenever the process does.
+    beforeEach(() => jest.useFakeTimers({ advanceTimers: true }))
+    afterEach(() => jest.useRealTimers())
 
     const fixtures = wireFixtures.filter((fixture) => fixture.agent === kind && !DIFFERENT.has(fixture.name))
     it.each(fixtures)('$name', async (fixture) => {

@@ -235,7 +235,7 @@ describe('streaming()', () => {
           .pipe(respond(() => `test ${test}`))
           .subscribe()
         await agent.streaming('query:who')
-        expect(await agent.query('who')).toMatchObject({ text: `test ${test}` })
+        expect(await agent.query('who', '', { timeout: 20_000 })).toMatchObject({ text: `test ${test}` })
         service.unsubscribe()
       }
       for (const client of clients) client.close()

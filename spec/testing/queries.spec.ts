@@ -4,6 +4,7 @@ import { TestAgent } from 'serfx/testing'
 import { opened } from '../support/agents/opened'
 import { listening } from '../support/observe/recording'
 import { valuesOf } from '../support/observe/values'
+import { turn } from '../support/time/turn'
 import { unpack, unpackAll } from '../support/wire/unpack'
 import { requestBytes, WireConnection } from '../support/wire/wire-connection'
 
@@ -43,6 +44,8 @@ describe('queries of a TestAgent', () => {
 
   it('lose answers that are late or too large', async () => {
     agent.onQuery('slow', async ({ node }) => {
+      // The short timer starts before that of the deadline, and the long one after it, so they fire in that order.
+      if (node !== 'db-1') await turn()
       await new Promise((resolve) => setTimeout(resolve, node === 'db-1' ? 20 : 300).unref())
       return 'slow'
     })

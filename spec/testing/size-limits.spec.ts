@@ -91,7 +91,7 @@ describe.each(agentKinds)('the size limits of a $kind', ({ kind, startCluster })
 
     it('deliver a response that is too large to be relayed, and no second one', async () => {
       using received = await listening(connection, connection.stream('query'))
-      using answers = observe(connection.query('load', '', { relayFactor: 1, timeout: 3_000 }))
+      using answers = observe(connection.query('load', '', { relayFactor: 1, timeout: 50_000 }))
       const query = await received.find('the query')
       const long = 'x'.repeat(room.response)
       await expect(valueOf(query.respond(long))).rejects.toThrow(
@@ -99,7 +99,11 @@ describe.each(agentKinds)('the size limits of a $kind', ({ kind, startCluster })
       )
       await answers.find('the answer')
       await valueOf(query.respond('short'))
-      expect((await answers.ends()).values).toMatchObject([{ from: name, text: long }])
+      // The answer to a later query takes the same way, so a second one to the first query would be here by then.
+      using later = observe(connection.query('later', '', { timeout: 50_000 }))
+      await valueOf((await received.find('the later query', (next) => next.name === 'later')).respond('ok'))
+      await later.find('the later answer')
+      expect(answers.values).toMatchObject([{ from: name, text: long }])
     })
   })
 
