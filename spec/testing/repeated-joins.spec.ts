@@ -7,11 +7,16 @@ import { fromPage } from '../support/hosts/manual'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 
+/** Waits in small steps, because no client can reconnect while a busy machine lets this process stand still. */
+async function waitASecond(): Promise<void> {
+  for (let step = 0; step < 50; step++) await sleep(20)
+}
+
 /** Calls the methods that the list of differences names, in its order, and waits where it says so. */
 async function followAdvice(agent: TestAgent): Promise<void> {
   const advice = fromPage('testing-cluster.md', /does not repeat `member-join`\.\*\* (.+?) \* /)
   for (const step of advice.match(/(?<=`)\w+\([^`]*\)(?=`)|wait a second/g) ?? [])
-    if (step === 'wait a second') await sleep(1_000)
+    if (step === 'wait a second') await waitASecond()
     else await (runInThisContext(`(agent) => agent.${step}`) as (agent: TestAgent) => unknown)(agent)
 }
 
