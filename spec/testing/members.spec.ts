@@ -1,5 +1,6 @@
 import type { Connection, MemberEvent, SerfEvent } from 'serfx'
 import { TestAgent } from 'serfx/testing'
+import { freePort } from '../support/agents/free-port'
 import { opened } from '../support/agents/opened'
 import { listening, type Recording } from '../support/observe/recording'
 import { valueOf, valuesOf } from '../support/observe/values'
@@ -172,7 +173,7 @@ describe('test agents that have joined', () => {
   /** Two agents in one cluster, and a connection to the first one. */
   async function startTwo() {
     const one = await TestAgent.start({ name: 'one', members: [{ name: 'db' }] })
-    const two = await TestAgent.start({ name: 'two' })
+    const two = await TestAgent.start({ name: 'two', port: await freePort() })
     const connection = await opened(one)
     await valueOf(connection.join(two.gossip))
     const close = async () => {
