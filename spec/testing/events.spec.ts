@@ -159,7 +159,8 @@ it('drained() waits for a client that reads slowly', async () => {
   using stalled = await stalledClient()
   let drained: Promise<unknown> = Promise.resolve()
   let isWaiting = false
-  while (!isWaiting) {
+  for (let sent = 0; !isWaiting; sent++) {
+    if (sent === 10_000) throw new Error('drained() does not wait, although 100 MB are unread')
     // Less than the high-water mark of a socket, so that Node reports no 'drain'.
     agent.userEvent('tick', 'x'.repeat(10_000))
     drained = agent.drained()
