@@ -1,4 +1,4 @@
-import { type Client, createClient, respond } from 'serfx'
+import { createClient, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { opened } from '../support/agents/opened'
 import { listening, observe } from '../support/observe/recording'
@@ -227,10 +227,9 @@ describe('streaming()', () => {
   it.each(['127.0.0.1', 'localhost'])(
     'waits for the client of this test, though those of earlier tests are connected to %s',
     async (host) => {
-      const clients: Client[] = []
+      using clients = new DisposableStack()
       for (let test = 1; test <= 20; test++) {
-        const client = createClient({ host, port: agent.port, authKey: '' })
-        clients.push(client)
+        const client = clients.use(createClient({ host, port: agent.port, authKey: '' }))
         const service = client
           .stream('query:who')
           .pipe(respond(() => `test ${test}`))
@@ -239,7 +238,6 @@ describe('streaming()', () => {
         expect(await agent.query('who', '', { timeout: 20_000 })).toMatchObject({ text: `test ${test}` })
         service.unsubscribe()
       }
-      for (const client of clients) client.close()
     },
   )
 })
