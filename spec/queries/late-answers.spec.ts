@@ -24,6 +24,9 @@ describe.each(agentKinds)('a service with respond, on $kind,', ({ start }) => {
   async function answerTooLate({ client, work$ }: ReturnType<typeof service>): Promise<void> {
     await valuesOf(client.query('report', 'slow', { timeout: 50 }))
     await until('the work has begun', () => work$.observed)
+    // The node that answers sets its own deadline, a little after the asker's (serf/serf.go, `handleQuery`).
+    const deadline = performance.now() + 50
+    await until('the deadline of that node', () => performance.now() > deadline)
     work$.next('late')
   }
 

@@ -83,7 +83,9 @@ describe.each(agentKinds)('respond, on $kind', ({ start }) => {
 
   it('is refused past the deadline', async () => {
     using asked = await ask('too late', 50)
-    await until('the end of the query', () => asked.answers.completed)
+    // The node that answers sets its own deadline, a little after the asker's (serf/serf.go, `handleQuery`).
+    const deadline = performance.now() + 50
+    await until('both deadlines', () => asked.answers.completed && performance.now() > deadline)
 
     const refusal = await refusalOf(agent, asked.query.respond('late'))
 
