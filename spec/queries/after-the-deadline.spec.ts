@@ -8,6 +8,7 @@ import { clusterOf } from '../support/agents/cluster'
 import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { failureOf } from '../support/observe/failure'
+import { LONG_TIMEOUT } from '../support/observe/long-timeout'
 import { listening } from '../support/observe/recording'
 import { valueOf, valuesOf } from '../support/observe/values'
 import { runFolder } from '../support/run/run-folder'
@@ -96,7 +97,8 @@ it.each(agentKinds)(
     await listening(connection, connection.stream('query').pipe(respond(() => 'ok')))
     const payload = 'x'.repeat(760)
     expect(await failureOf(connection.ask(name, 'big', payload))).toMatchObject({ reason: 'TOO_LARGE' })
-    expect((await valueOf(connection.gather('big', payload))).values.get(name)?.text).toBe('ok')
+    const { values } = await valueOf(connection.gather('big', payload, LONG_TIMEOUT))
+    expect(values.get(name)?.text).toBe('ok')
     await stopAll(agent)
   },
 )

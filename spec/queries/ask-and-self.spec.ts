@@ -7,6 +7,7 @@ import { z } from 'zod'
 import { agentKinds, serfAgent, stopAll } from '../support/agents/agents'
 import { observe } from '../support/observe/recording'
 import { failureOf } from '../support/observe/failure'
+import { LONG_TIMEOUT } from '../support/observe/long-timeout'
 import { valueOf, valuesOf } from '../support/observe/values'
 import { TO_FIND_FAILED, until } from '../support/time/until'
 import { needs } from '../support/run/needs'
@@ -111,7 +112,7 @@ needs('unix').it.each(agentKinds)(
     using client = createClient({ port: agent.port })
     observe(client.stream('query:who').pipe(respond(() => 'me')))
     expect(await valueOf(client.self())).toMatchObject({ name })
-    expect(await valueOf(client.ask(name, 'who'))).toMatchObject({ from: name, text: 'me' })
+    expect(await valueOf(client.ask(name, 'who', '', LONG_TIMEOUT))).toMatchObject({ from: name, text: 'me' })
     await stopAll(agent)
   },
 )

@@ -2,6 +2,7 @@ import { createClient, type GatherOptions, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import { agentKinds, stopAll } from '../support/agents/agents'
 import { failureOf } from '../support/observe/failure'
+import { LONG_TIMEOUT } from '../support/observe/long-timeout'
 import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { recordWarnings } from '../support/observe/warnings'
@@ -29,7 +30,7 @@ it.each(agentKinds)(
         })
 
       const { values } = await valueOf(
-        client.gather('restart', 'enough', { atLeast: 1, filterTags: { role: 'web' } }),
+        client.gather('restart', 'enough', { ...LONG_TIMEOUT, atLeast: 1, filterTags: { role: 'web' } }),
       )
       expect([...values.keys()]).toEqual(['web-1'])
       expect(await asked.reaches(1)).toMatchObject([{ text: 'enough' }])

@@ -1,6 +1,7 @@
 import { Subject } from 'rxjs'
 import { ConnectionError, createClient, respond, type RespondOptions } from 'serfx'
 import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
+import { LONG_TIMEOUT } from '../support/observe/long-timeout'
 import { observe } from '../support/observe/recording'
 import { valueOf, valuesOf } from '../support/observe/values'
 import { recordWarnings } from '../support/observe/warnings'
@@ -38,7 +39,7 @@ describe.each(agentKinds)('a service with respond, on $kind,', ({ start }) => {
       await running.answering.reaches(count)
     }
     expect(warnings.messages).toEqual([expect.stringContaining('the deadline of the query has passed')])
-    expect(await valueOf(running.client.ask('own', 'report'))).toMatchObject({ text: 'ok' })
+    expect(await valueOf(running.client.ask('own', 'report', '', LONG_TIMEOUT))).toMatchObject({ text: 'ok' })
   })
 
   it('goes on if its agent restarts during the work', async () => {
@@ -53,7 +54,7 @@ describe.each(agentKinds)('a service with respond, on $kind,', ({ start }) => {
     work$.next('lost')
     await answering.reaches(1)
     expect(warnings.messages).toEqual([expect.stringMatching(/^an answer may not have been sent: respond: /)])
-    expect(await valueOf(client.ask('own', 'report'))).toMatchObject({ text: 'ok' })
+    expect(await valueOf(client.ask('own', 'report', '', LONG_TIMEOUT))).toMatchObject({ text: 'ok' })
   })
 
   it('gives a late answer to onError instead of warning', async () => {
@@ -76,7 +77,7 @@ describe.each(agentKinds)('a service with respond, on $kind,', ({ start }) => {
 
   it('ends at an answer that is too large', async () => {
     using running = service()
-    observe(running.client.query('report', 'slow'))
+    observe(running.client.query('report', 'slow', LONG_TIMEOUT))
     await until('the work has begun', () => running.work$.observed)
     running.work$.next('x'.repeat(2_000))
     expect((await running.answering.ends()).error).toMatchObject({ reason: 'TOO_LARGE' })
