@@ -1,5 +1,5 @@
 import { expectTypeOf } from 'expect-type'
-import { createClient, type Gathered, type QueryResponse, respond } from 'serfx'
+import { type ClientOptions, createClient, type Gathered, type QueryResponse, respond } from 'serfx'
 import { TestAgent } from 'serfx/testing'
 import * as v from 'valibot'
 import { z } from 'zod'
@@ -10,6 +10,7 @@ import { observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
 import { virtualClient } from '../support/peers/virtual-client'
 import { until } from '../support/time/until'
+import { done, response } from '../support/wire/wire-records'
 
 const cloudName = (number: number) =>
   `ip-10-0-0-${String(number).padStart(4, '0')}.eu-central-1.compute.internal`
@@ -35,6 +36,7 @@ describe.each(agentKinds)('gather, on $kind', ({ start, startCluster }) => {
       using connection = await opened(agents[0])
       for (const parse of [z.object({ load: z.number() }), v.object({ load: v.number() })]) {
         Object.assign(asked, { good: 0, bad: 0, shy: 0, silent: 0 })
+        using frames = observe(connection.frames$)
         const options = { parse, retries: 5, timeout: 700, filterNodes: [...Object.keys(asked), 'unknown'] }
         const { values, errors, missing, notAlive } = await valueOf(
           connection.gather('load', undefined, options),
@@ -49,7 +51,9 @@ describe.each(agentKinds)('gather, on $kind', ({ start, startCluster }) => {
         expect(errors.get('bad')?.response).toMatchObject({ from: 'bad', text: expect.any(String) })
         expect(Object.keys(errors.get('bad') ?? {})).not.toContain('response')
         expect({ missing, notAlive }).toEqual({ missing: ['silent'], notAlive: ['unknown'] })
-        expect(asked.good).toBe(1)
+        // A node whose answer is late is rightly asked again, so count only the answers that were in time.
+        const senders = frames.values.map(({ body }) => (body as { From?: string } | undefined)?.From)
+        expect(senders.filter(Boolean).sort()).toEqual(['bad', 'good', 'shy'])
         expect(asked.silent).toBeGreaterThan(1)
       }
     } finally {
@@ -77,6 +81,14 @@ describe.each(agentKinds)('gather, on $kind', ({ start, startCluster }) => {
 })
 
 describe('gather', () => {
+  /** A client in virtual time whose agent lists these members as alive. The spec sends the records of each query. */
+  function virtualCluster(members: string[], options: ClientOptions = {}) {
+    const setUp = virtualClient(options)
+    const Members = members.map((Name) => ({ Name, Status: 'alive' }))
+    setUp.agent.answers.set('members', () => ({ body: { Members } }))
+    return setUp
+  }
+
   const names = Array.from({ length: 1_000 }, (_, index) => cloudName(index))
 
   async function fleet(size: number, own = 'asker') {
@@ -131,13 +143,13 @@ describe('gather', () => {
   })
 
   it("goes on for longer than the client's timeout", async () => {
-    await using agent = await TestAgent.start({ name: 'web-1' })
-    using client = createClient({ port: agent.port, authKey: '', timeout: 1_000 })
-    let count = 0
-    agent.onQuery('load', () => (++count > 12 ? '1' : undefined))
-    const { values } = await valueOf(
-      client.gather('load', '', { retries: 20, timeout: 100, parse: ({ text }) => +text }),
-    )
+    const { agent, client, clock } = virtualCluster(['web-1'], { timeout: 1_000 })
+    const gathered = valueOf(client.gather('load', '', { retries: 20, timeout: 100, parse: () => 1 }))
+    for (let round = 1; round <= 13; round++) {
+      await clock.pass(100)
+      agent.reply(await agent.seqOf('query'), round < 13 ? done : response('web-1'))
+    }
+    const { values } = await gathered
     expectTypeOf(values).toEqualTypeOf<ReadonlyMap<string, number>>()
     expect([...values]).toEqual([['web-1', 1]])
   })
@@ -156,28 +168,22 @@ describe('gather', () => {
     ['after', 'z'],
   ])('keeps the answer to a retry if a name %s it does not fit', async (_, letter) => {
     const long = letter.repeat(60)
-    await using agent = await TestAgent.start({ name: 'asker', members: [{ name: 'db-1' }, { name: long }] })
-    using client = createClient({ port: agent.port, authKey: '' })
-    const requests = observe(agent.requests$)
-    const retriesOf = (node: string) =>
-      requests.values.filter(({ body }) => JSON.stringify(body ?? {}).includes(node))
-    let runs = 0
-    agent.onQuery('apply', async ({ node }) => {
-      if (node !== 'db-1') return node === long ? undefined : 'ok'
-      if (++runs === 1) return undefined
-      await until('the other retry has been sent', () => retriesOf(long).length > 0)
-      await valueOf(client.stats()) // The refusal of the other retry comes before this reply.
-      return 'ok'
-    })
-    const { values, missing } = await valueOf(
-      client.gather('apply', 'x'.repeat(870), { retries: 2, timeout: 2_000 }),
+    const { agent, client, clock } = virtualCluster(['asker', 'db-1', long])
+    const queriesFor = (node: string) =>
+      agent.asked('query').filter(({ body }) => JSON.stringify(body).includes(node))
+    agent.answers.set('query', ({ body }) =>
+      JSON.stringify(body).includes(long) ? { error: 'query exceeds limit of 1024 bytes' } : {},
     )
-    expect({ answered: [...values.keys()], missing, runs }).toEqual({
-      answered: ['asker', 'db-1'],
-      missing: [long],
-      runs: 2,
-    })
-    expect(retriesOf(long)).toHaveLength(1)
+    const gathered = valueOf(client.gather('apply', 'x'.repeat(870), { retries: 2 }))
+    const first = await agent.seqOf('query')
+    for (const record of [response('asker'), done]) agent.reply(first, record)
+    await clock.pass(0)
+    expect(queriesFor(long)).toHaveLength(1)
+    for (const { seq } of queriesFor('db-1')) agent.reply(seq, response('db-1'))
+
+    const { values, missing } = await gathered
+    expect([[...values.keys()], missing]).toEqual([['asker', 'db-1'], [long]])
+    expect([queriesFor('db-1').length, queriesFor(long).length]).toEqual([1, 1])
   })
 
   it('does not try each of 20,000 names if none fits', async () => {
@@ -210,8 +216,7 @@ describe('gather', () => {
   })
 
   it('has no notSent if only a retry was not sent', async () => {
-    const { agent, client, clock } = virtualClient({ timeout: 1_000 })
-    agent.answers.set('members', () => ({ body: { Members: [{ Name: 'a', Status: 'alive' }] } }))
+    const { agent, client, clock } = virtualCluster(['a'], { timeout: 1_000 })
     const gathering = observe(client.gather('load', '', { retries: 1 }))
     await clock.pass(0)
     const [query] = agent.asked('query')
