@@ -28,34 +28,34 @@ describe.each(agentKinds)('the keyring, on $kind', ({ kind, start, startCluster 
 
   const done: KeyReport = { keys: {}, messages: {}, numErr: 0, numNodes: 2, numResp: 2 }
   /**
-   * Sends a command again as long as one of the two nodes has not answered: an answer is one UDP packet, and an agent
-   * on a busy machine loses some.
+   * Sends a command again as long as a node has not answered: on a busy machine, an answer can be lost or miss
+   * the agent's timeout.
    */
-  const fromBoth = retry<KeyReport>({
-    delay: (error: unknown) =>
-      error instanceof RpcError && (error.body as KeyReport).numResp === 1
-        ? of('again')
-        : throwError(() => error),
+  const fromAll = retry<KeyReport>({
+    delay: (error: unknown) => {
+      const report = error instanceof RpcError ? (error.body as KeyReport) : undefined
+      return report && report.numResp < report.numNodes ? of('again') : throwError(() => error)
+    },
   })
-  const listed = async () => (await valueOf(connection.listKeys().pipe(fromBoth))).keys
+  const listed = async () => (await valueOf(connection.listKeys().pipe(fromAll))).keys
 
   it('exchanges the key of the whole cluster', async () => {
-    expect(await valuesOf(connection.listKeys().pipe(fromBoth))).toEqual([{ ...done, keys: { [FIRST]: 2 } }])
+    expect(await valuesOf(connection.listKeys().pipe(fromAll))).toEqual([{ ...done, keys: { [FIRST]: 2 } }])
     for (const [old, next] of [
       [FIRST, SECOND],
       [SECOND, FIRST],
     ] as const) {
-      expect(await valuesOf(connection.installKey(next).pipe(fromBoth))).toEqual([done])
+      expect(await valuesOf(connection.installKey(next).pipe(fromAll))).toEqual([done])
       expect(await listed()).toEqual({ [FIRST]: 2, [SECOND]: 2 })
-      expect(await valuesOf(connection.useKey(next).pipe(fromBoth))).toEqual([done])
-      expect(await valuesOf(connection.removeKey(old).pipe(fromBoth))).toEqual([done])
+      expect(await valuesOf(connection.useKey(next).pipe(fromAll))).toEqual([done])
+      expect(await valuesOf(connection.removeKey(old).pipe(fromAll))).toEqual([done])
       expect(await listed()).toEqual({ [next]: 2 })
     }
   })
 
   it('accepts a key that is installed already, and the removal of an unknown one', async () => {
-    expect(await valuesOf(connection.installKey(FIRST).pipe(fromBoth))).toEqual([done])
-    expect(await valuesOf(connection.removeKey(UNKNOWN).pipe(fromBoth))).toEqual([done])
+    expect(await valuesOf(connection.installKey(FIRST).pipe(fromAll))).toEqual([done])
+    expect(await valuesOf(connection.removeKey(UNKNOWN).pipe(fromAll))).toEqual([done])
     expect(await listed()).toEqual({ [FIRST]: 2 })
   })
 
@@ -67,7 +67,7 @@ describe.each(agentKinds)('the keyring, on $kind', ({ kind, start, startCluster 
   ])('%s errors with the reason of each node on body', async (command, send, words) => {
     // What is sent right behind finds its own reply: the body of the failed one must not shift it.
     const [refusal, stats] = await Promise.all([
-      refusalOf(cluster[0], send(connection).pipe(fromBoth)),
+      refusalOf(cluster[0], send(connection).pipe(fromAll)),
       valueOf(connection.stats()),
     ])
     expect(refusal).toMatchObject({ code: 'AGENT_ERROR', command })
@@ -98,7 +98,7 @@ describe.each(agentKinds)('the keyring, on $kind', ({ kind, start, startCluster 
       [unencrypted.installKey(FIRST), 'No keyring to modify'],
       [unencrypted.listKeys(), 'Keyring is empty'],
     ] as const) {
-      const refusal = await refusalOf(plain, refused$)
+      const refusal = await refusalOf(plain, refused$.pipe(fromAll))
       expect(refusal.message).toContain('1/1 nodes reported failure')
       expect(refusal.message).not.toContain(FIRST)
       expect(refusal.body).toMatchObject({ messages: { plain: expect.stringContaining(reason) }, numErr: 1 })

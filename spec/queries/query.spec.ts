@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { catchError, EMPTY, mergeMap, type Observable, take, tap } from 'rxjs'
-import { Connection, type QueryEvent, type QueryOptions } from 'serfx'
+import { Connection, type QueryEvent, type QueryOptions, type SerfError } from 'serfx'
 import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
 import { oddNames } from '../support/agents/odd-names'
 import { listening, observe } from '../support/observe/recording'
@@ -102,7 +102,9 @@ describe.each(agentKinds)('query, on $kind', ({ startCluster }) => {
   it('gets an answer that is too large to be relayed, although the agent refuses it', async () => {
     const query$ = connection.query('long', '', { ...everyone, relayFactor: 1, filterNodes: ['db-3'] })
     expect((await allAnswersOf(1, query$))[0]?.text).toBe('x'.repeat(950))
-    const refusal = await until('the refusal', () => residents[2]?.refusals.at(-1))
+    // The agent may also have refused late answers to earlier queries.
+    const isInTime = (refusal: unknown) => (refusal as SerfError).code !== 'INVALID_QUERY_ID'
+    const refusal = await until('the refusal', () => residents[2]?.refusals.findLast(isInTime))
     expect(refusal).toMatchObject({ code: 'AGENT_ERROR', reason: 'ALREADY_ANSWERED' })
   })
 

@@ -49,13 +49,15 @@ describe('a node that says nothing', () => {
   const relayed = { relayFactor: 1, timeout: LONG }
   const names = async (options: QueryOptions) =>
     (await valuesOf(asker.query('who', undefined, { ...relayed, ...options }))).map(({ from }) => from).sort()
-
-  it('is not reported while all answer', async () => {
-    // Right after a cluster has formed an ack may get lost.
-    await until('all are reached', async () => {
+  const untilAllAreReached = () =>
+    until('all are reached', async () => {
       const { reached, silent } = await valueOf(asker.reachability({ timeout: 2_000 }))
       return reached.join('') === 'abc' && silent.length === 0
     })
+
+  it('is not reported while all answer', async () => {
+    // Right after a cluster has formed an ack may get lost.
+    await untilAllAreReached()
     expect(await names({ until: 'everyone' })).toEqual(['a', 'b', 'c'])
     const progress = await valuesOf(asker.queryProgress('who', '', { ...relayed, requestAck: true }))
     expect(progress[0]).toMatchObject({ asked: ['a', 'b', 'c'], missing: ['a', 'b', 'c'], done: false })
@@ -64,8 +66,9 @@ describe('a node that says nothing', () => {
   })
 
   needs('unix').it('is reported, and waited for no longer than the limit', async () => {
-    // An answer of b may get lost, and c may be found failed. Then all is asked again.
+    // An answer may be late, and c may be found failed. Then all is asked again, once c has recovered.
     const askWhileFrozen = async () => {
+      await untilAllAreReached()
       await agentOf('c').freeze()
       try {
         return await Promise.all([
@@ -79,11 +82,13 @@ describe('a node that says nothing', () => {
         agentOf('c').signal('SIGCONT')
       }
     }
-    const [reachability, progress, share, responses, quiet] = await until('b is heard', async () => {
-      const told = await askWhileFrozen()
-      const [{ reached }, { missing }, ...lists] = told
-      return missing.join() === 'c' && [reached, ...lists].every((it) => it.includes('b')) ? told : undefined
-    })
+    const answersInTime = async () => {
+      const results = await askWhileFrozen()
+      const [{ reached }, { missing }, ...lists] = results
+      const haveBoth = [reached, ...lists].every((list) => list.includes('a') && list.includes('b'))
+      return missing.join() === 'c' && haveBoth ? results : undefined
+    }
+    const [reachability, progress, share, responses, quiet] = await until('a and b', answersInTime, 60_000)
     expect(reachability).toEqual({ reached: ['a', 'b'], silent: ['c'], unexpected: [] })
     expect(progress).toMatchObject({ asked: ['a', 'b', 'c'], missing: ['c'], done: true })
     for (const answered of [share, responses, quiet]) expect(answered).toEqual(['a', 'b'])
