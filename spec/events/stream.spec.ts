@@ -16,8 +16,8 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
 
   beforeAll(async () => {
     ;[agent, newcomer] = await Promise.all([
-      start({ name: 'watcher', authKey: 'key' }),
-      start({ name: 'newcomer', tags: { role: 'web' } }),
+      start({ name: 'watcher', authKey: 'key', profile: 'lan' }),
+      start({ name: 'newcomer', tags: { role: 'web' }, profile: 'lan' }),
     ])
     ;[connection, other] = await Promise.all([opened(agent), opened(agent)])
   })

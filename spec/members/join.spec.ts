@@ -1,5 +1,5 @@
 import type { Connection } from 'serfx'
-import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
+import { type Agent, agentKinds, type AgentOptions, stopAll } from '../support/agents/agents'
 import { listening } from '../support/observe/recording'
 import { freePort } from '../support/agents/free-port'
 import { refusalOf } from '../support/observe/failure'
@@ -16,16 +16,17 @@ describe.each(agentKinds)('join, on $kind', ({ start }) => {
 
   beforeAll(async () => {
     nobody = `127.0.0.1:${await freePort()}`
-    agents = await Promise.all([
-      start({ name: 'joiner' }),
-      start({ name: 'first' }),
-      start({ name: 'second' }),
-      start({ name: 'locked', authKey: 'key', encryptKey: ONE_KEY }),
-      start({ name: 'locked, too', encryptKey: ONE_KEY }),
-      start({ name: 'locked otherwise', encryptKey: OTHER_KEY }),
-      start({ name: 'replayed' }),
-      start({ name: 'not replayed' }),
-    ])
+    const options: AgentOptions[] = [
+      { name: 'joiner' },
+      { name: 'first' },
+      { name: 'second' },
+      { name: 'locked', authKey: 'key', encryptKey: ONE_KEY },
+      { name: 'locked, too', encryptKey: ONE_KEY },
+      { name: 'locked otherwise', encryptKey: OTHER_KEY },
+      { name: 'replayed' },
+      { name: 'not replayed' },
+    ]
+    agents = await Promise.all(options.map((each) => start({ ...each, profile: 'lan' })))
   })
   afterAll(() => stopAll(...agents))
 

@@ -50,7 +50,8 @@ describe.each(agentKinds)('lookup in the callback of membership, on a $kind', ({
   afterEach(() => stopAll(...agents.splice(0)))
 
   it.each(OPTIONS)('finds a member that has just joined, with %j', async (options) => {
-    const [web, db] = [await start({ name: 'web' }), await start({ name: 'db' })]
+    const web = await start({ name: 'web', profile: 'lan' })
+    const db = await start({ name: 'db', profile: 'lan' })
     agents.push(web, db)
     using service = await startService(web.port, 'db.node.serf', options)
     await valueOf(service.client.join(db.gossip))
@@ -59,7 +60,10 @@ describe.each(agentKinds)('lookup in the callback of membership, on a $kind', ({
   })
 
   it.each(OPTIONS)('follows a role to another member, with %j', async (options) => {
-    const [web, db] = await startCluster({ name: 'web', tags: { role: 'primary' } }, { name: 'db' })
+    const [web, db] = await startCluster(
+      { name: 'web', tags: { role: 'primary' }, profile: 'lan' },
+      { name: 'db', profile: 'lan' },
+    )
     agents.push(web, db)
     using service = await startService(web.port, 'primary.role.serf', options)
     await valueOf(service.client.tags({ role: 'replica' }))

@@ -35,7 +35,7 @@ it('membership shows what a real agent lists, while members change, fail, are re
     await valueOf(client.forceLeave('b')) // The last message of b may have been lost.
     await shows('the leave', (members) => members.get('b')?.status === 'left')
 
-    const returned = await SerfAgent.start({ name: 'b' })
+    const returned = await SerfAgent.start({ name: 'b', profile: 'lan' })
     agents.push(returned)
     const port = Number(returned.gossip.split(':')[1])
     const rejoins = async () => {

@@ -10,6 +10,11 @@ export interface AgentOptions {
   authKey?: string
   /** The gossip key in base64. An agent without one has no keyring. */
   encryptKey?: string
+  /**
+   * The profile of a real agent. Choose `lan` if a `join` must succeed: it may then take 10 s, instead of 1 s with
+   * `local` (memberlist/config.go, `TCPTimeout`). A `TestAgent` has no profile.
+   */
+  profile?: 'local' | 'lan'
 }
 
 /** An agent of either kind, as the contract specs use it. */

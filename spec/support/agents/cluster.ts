@@ -1,3 +1,4 @@
+import { RpcError } from 'serfx'
 import { valueOf } from '../observe/values'
 import { until } from '../time/until'
 import type { Agent } from './agents'
@@ -25,7 +26,11 @@ export async function clusterOf<A extends Agent>(starts: readonly Promise<A>[]):
         const members = await valueOf(connection.members())
         if (members.filter(({ status }) => status === 'alive').length === agents.length) return true
         // News can get lost in gossip. A join exchanges all that both know.
-        await valueOf(connection.join(agents.filter((other) => other !== agent).map(({ gossip }) => gossip)))
+        const others = agents.filter((other) => other !== agent).map(({ gossip }) => gossip)
+        await valueOf(connection.join(others)).catch((error: unknown) => {
+          // With the profile `local`, a join fails after 1 s (memberlist/config.go, `TCPTimeout`).
+          if (!(error instanceof RpcError)) throw error
+        })
         return false
       })
     }

@@ -4,10 +4,11 @@ import { until } from '../time/until'
 
 /** A TestAgent as the contract specs see it. */
 export async function startTestAgent(options: AgentOptions = {}): Promise<Agent> {
-  const agent = await TestAgent.start({ name: 'node-a', ...options })
-  const { name, host, port, gossip } = agent
+  const { name = 'node-a', tags, authKey, encryptKey } = options
+  const agent = await TestAgent.start({ name, tags, authKey, encryptKey })
+  const { host, port, gossip } = agent
   const facade: Agent = {
-    ...{ name, host, port, gossip, authKey: options.authKey },
+    ...{ name, host, port, gossip, authKey },
     stop: () => agent.stop(),
     restarted: async () => {
       await agent.restart({ alone: true })
