@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type * as dns from 'node:dns'
 import { once } from 'node:events'
-import { Agent, createServer, get, type Server } from 'node:http'
+import { Agent, type AgentOptions, createServer, get, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { firstValueFrom, from } from 'rxjs'
@@ -59,7 +59,10 @@ describe('HTTP with lookup', () => {
     }
     return port
   }
-  const fetched = (host: string, port: number, agent: Agent | false = false) =>
+  // By default, Node gives up an address after 500 ms, even if only this process was too busy to see it connect.
+  const newAgent = (options: AgentOptions = {}) =>
+    new Agent({ autoSelectFamilyAttemptTimeout: 20_000, ...options })
+  const fetched = (host: string, port: number, agent = newAgent()) =>
     new Promise<string>((resolve, reject) => {
       get({ host, port, agent, lookup: client.lookup }, (response) => {
         response.setEncoding('utf8').once('data', resolve)
@@ -87,7 +90,7 @@ describe('HTTP with lookup', () => {
     const port = await serve('127.0.0.11', '127.0.0.12', '127.0.0.13')
     const commands: string[] = []
     agent.requests$.subscribe(({ command }) => commands.push(command))
-    const connections = new Agent({ keepAlive: true, maxSockets: 50 })
+    const connections = newAgent({ keepAlive: true, maxSockets: 50 })
     const answers = Array.from({ length: 300 }, () => fetched('api.role.serf', port, connections))
     expect(new Set(await Promise.all(answers)).size).toBe(3)
     for (let count = 0; count < 300; count++) await find('api.role.serf')

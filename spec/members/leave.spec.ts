@@ -6,15 +6,16 @@ import { opened } from '../support/agents/opened'
 import { valueOf, valuesOf } from '../support/observe/values'
 
 describe.each(agentKinds)('leave, on $kind', ({ kind, start, startCluster }) => {
-  let agents: readonly [Agent, Agent, Agent, Agent]
+  let agents: readonly [Agent, Agent, Agent, Agent, Agent]
 
   beforeAll(async () => {
-    const [cluster, alone, hurried] = await Promise.all([
+    const [cluster, alone, slowCluster] = await Promise.all([
       startCluster({ name: 'stays' }, { name: 'leaves', authKey: 'key', tags: { role: 'web' } }),
       start({ name: 'alone' }),
-      start({ name: 'hurried' }),
+      // The leave of a lone agent is over after 1 s. With a peer, it first waits for several rounds of gossip.
+      startCluster({ name: 'hurried', profile: 'lan' }, { name: 'peer', profile: 'lan' }),
     ])
-    agents = [...cluster, alone, hurried]
+    agents = [...cluster, alone, ...slowCluster]
   })
   afterAll(() => stopAll(...agents))
 

@@ -30,7 +30,7 @@ describe.each(agentKinds)('getCoordinate, on $kind', ({ startCluster }) => {
       expect(Number.isFinite(number)).toBe(true)
     expect(rtt(near, far)).toBeGreaterThan(0)
     expect(rtt(near, far)).toBeLessThan(10_000)
-    expect(rtt(far, near)).toBe(rtt(near, far))
+    expect(rtt(far, near)).toBeCloseTo(rtt(near, far), 9) // The order of a sum changes its last bit.
   })
 
   it.each(['nobody', ...oddNames])('is null for %j, which the agent does not know', async (name) => {
