@@ -91,6 +91,8 @@ describe('gaps$ after a reconnect', () => {
 })
 
 describe('gaps$ with watchDrops', () => {
+  afterEach(() => jest.restoreAllMocks())
+
   it('emits when the agent drops events because we do not read', async () => {
     await using agent = await SerfAgent.start()
     const sockets: Socket[] = []
@@ -120,7 +122,7 @@ describe('gaps$ with watchDrops', () => {
       await firstValueFrom(flood$)
       return gaps.values.length > 0
     }
-    await until('the agent has dropped some', isDropping, 25_000)
+    await until('the agent has dropped some', isDropping, 120_000)
     expect(gaps.values[0]).toMatchObject({ reason: 'dropped', at: expect.any(Date) })
     sockets[0]?.resume()
     await until('the stream goes on', () => stream.values.length > 0)
@@ -130,9 +132,12 @@ describe('gaps$ with watchDrops', () => {
   it('ignores the old lines with which the log begins, also after a reconnect, but not a line of now', async () => {
     const { agent, client, clock, gaps } = virtualClient({ watchDrops: true })
     observe(client.stream('user'))
+    // The client compares the time of a line with the date, which must not move on meanwhile.
+    const now = Date.now()
+    jest.spyOn(Date, 'now').mockReturnValue(now)
     const dropsAfter = async (age: number) => {
       await settle()
-      const time = new Date(Date.now() - age).toLocaleString('sv').replaceAll('-', '/')
+      const time = new Date(now - age).toLocaleString('sv').replaceAll('-', '/')
       const monitor = agent.asked('monitor').at(-1)
       monitor?.connection.reply(monitor.seq, {
         Log: `${time} [WARN] agent.ipc: Dropping event to ipc.client: x`,

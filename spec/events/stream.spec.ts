@@ -35,8 +35,9 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
   const titles = ({ values }: Recording<SerfEvent>) => values.map(title)
 
   /** Two queries and two user events, what a filter keeps out before what it lets through. */
-  const fireAll = () =>
-    valuesOf(
+  const fireAll = async () => {
+    using last = await listening(other, other.stream('user:wanted'))
+    await valuesOf(
       merge(
         other.query('unasked', 'q1', { timeout: 100 }),
         other.event('unasked', 'u1'),
@@ -44,6 +45,9 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
         other.event('wanted', 'u2'),
       ),
     )
+    // The agent replies before it delivers an event, which could then reach the stream of the next spec.
+    await last.find('the last event')
+  }
 
   it.each<{ filter: EventFilter | readonly EventFilter[]; expected: string[] }>([
     { filter: 'user', expected: ['user unasked', 'user wanted'] },
@@ -122,9 +126,7 @@ describe.each(agentKinds)('stream, on $kind', ({ start }) => {
   })
 
   it('delivers nothing from before it was opened', async () => {
-    using before = await listening(connection, connection.stream('user:wanted'))
     await fireAll()
-    await before.find('the last event before')
     using stream = await listening(connection, connection.stream('user'))
 
     await valueOf(other.event('since'))
