@@ -106,16 +106,19 @@ describe.each(agentKinds)('monitor, on $kind', ({ start }) => {
   })
 
   it('goes on for a client with the log of the restarted agent', async () => {
-    const mortal = await start()
-    using client = createClient({ port: mortal.port, reconnect: { initialDelay: 10, maxDelay: 50 } })
-    using monitor = observe(client.monitor('debug'))
-    await valueOf(client.event('before'))
-    await monitor.find('the line before', having('before'))
-    const restarted = await mortal.restarted()
-    await valueOf(client.event('after'))
-    await monitor.find('the line after', having('after'))
-    expect(monitor.values.filter(having('Requesting', 'before'))).toHaveLength(1)
-    await stopAll(restarted)
+    let mortal = await start()
+    try {
+      using client = createClient({ port: mortal.port, reconnect: { initialDelay: 10, maxDelay: 50 } })
+      using monitor = observe(client.monitor('debug'))
+      await valueOf(client.event('before'))
+      await monitor.find('the line before', having('before'))
+      mortal = await mortal.restarted()
+      await valueOf(client.event('after'))
+      await monitor.find('the line after', having('after'))
+      expect(monitor.values.filter(having('Requesting', 'before'))).toHaveLength(1)
+    } finally {
+      await stopAll(mortal)
+    }
   })
 
   it.each(['', 'error', 'INFO'])('is refused at the call for the level %j', (level) => {

@@ -108,14 +108,17 @@ describe.each(agentKinds)('event, on $kind', ({ startCluster }) => {
   it('is one event when two nodes fire the same in the same moment, unless the payloads differ', async () => {
     const fire = (from: Connection, name: string, payload: string) => valueOf(from.event(name, payload))
     const count = (name: string) => here.values.filter(named(name)).length
+    let round = 0
     // A busy machine may carry out the second after it has heard of the first.
-    for (let round = 1; count(`same-${round - 1}`) !== 1; round++) {
+    await until('two equal events become one', async () => {
+      round++
       await Promise.all([
         ...[fire(connection, `same-${round}`, 'x'), fire(elsewhere, `same-${round}`, 'x')],
         ...[fire(connection, `apart-${round}`, 'here'), fire(elsewhere, `apart-${round}`, 'there')],
       ])
       await until('both with a payload of their own', () => count(`apart-${round}`) === 2)
-    }
+      return count(`same-${round}`) === 1
+    })
   })
 
   it.each([

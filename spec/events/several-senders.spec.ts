@@ -159,7 +159,10 @@ it('for a single sender, nothing changes but those requests', async () => {
             complete: () => ends.push(`${name} sent at ${clock.now()}`),
             error: () => ends.push(`${name} refused at ${clock.now()}`),
           })
-        while (ends.length < id) await turn()
+        for (let turns = 0; ends.length < id; turns++) {
+          if (turns === 1_000) throw new Error(`${id - ends.length} events have not ended`)
+          await turn()
+        }
         await clock.step(pause)
       }
     client.close()

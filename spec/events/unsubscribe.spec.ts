@@ -1,6 +1,6 @@
 import type { Observable } from 'rxjs'
 import { type Connection, ProtocolError, TimeoutError } from 'serfx'
-import { agentKinds, stopAll } from '../support/agents/agents'
+import { agentKinds } from '../support/agents/agents'
 import { opened } from '../support/agents/opened'
 import { listening, observe } from '../support/observe/recording'
 import { valueOf } from '../support/observe/values'
@@ -13,7 +13,7 @@ import { userEvent } from '../support/wire/wire-records'
 
 describe.each(agentKinds)('a stream that is unsubscribed, on $kind', ({ start }) => {
   it('ends at the agent; other streams go on, and its queries can still be answered', async () => {
-    const agent = await start()
+    await using agent = await start()
     using connection = await opened(agent)
     using other = await opened(agent)
     using frames = observe(connection.frames$)
@@ -33,7 +33,6 @@ describe.each(agentKinds)('a stream that is unsubscribed, on $kind', ({ start })
     expect(frames.values.filter(({ body }) => isEvent(body))).toHaveLength(1)
     await answers.ends()
     expect(answers.values).toMatchObject([{ from: agent.name, text: 'late' }])
-    await stopAll(agent)
   })
 })
 

@@ -27,8 +27,8 @@ async function startService(port: number, hostname: string, options: MembershipO
   client
     .membership(options)
     .subscribe((members) => seen.push({ members, found: addressOf(client, hostname) }))
-  const requests = setInterval(() => void addressOf(client, hostname), 100)
   await until('the first map', () => seen[0]?.found)
+  const requests = setInterval(() => void addressOf(client, hostname), 100)
   return {
     client,
     /** What `lookup` has found in the callback for the first map that meets the condition. */

@@ -84,7 +84,7 @@ const tagAndSelector = value.chain((own) => {
 })
 
 it.each(agentKinds)('all three agree on random values, lists and patterns, on $kind', async ({ start }) => {
-  const agent = await start({ name: 'own' })
+  await using agent = await start({ name: 'own' })
   using connection = await opened(agent)
   using asked = await listening(connection, connection.stream('query'))
   const outcomes = new Set<number>()
@@ -109,5 +109,4 @@ it.each(agentKinds)('all three agree on random values, lists and patterns, on $k
     { numRuns: 300 },
   )
   expect([...outcomes].sort()).toEqual([0, 1])
-  await stopAll(agent)
 })

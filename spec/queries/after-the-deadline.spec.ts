@@ -3,7 +3,7 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Connection, respond } from 'serfx'
-import { agentKinds, stopAll } from '../support/agents/agents'
+import { agentKinds } from '../support/agents/agents'
 import { clusterOf } from '../support/agents/cluster'
 import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
@@ -92,13 +92,12 @@ it.each(agentKinds)(
   'a single node is asked without its name if that does not fit, on $kind',
   async ({ start }) => {
     const name = 'n'.repeat(100)
-    const agent = await start({ name })
+    await using agent = await start({ name })
     using connection = await opened(agent)
     await listening(connection, connection.stream('query').pipe(respond(() => 'ok')))
     const payload = 'x'.repeat(760)
     expect(await failureOf(connection.ask(name, 'big', payload))).toMatchObject({ reason: 'TOO_LARGE' })
     const { values } = await valueOf(connection.gather('big', payload, LONG_TIMEOUT))
     expect(values.get(name)?.text).toBe('ok')
-    await stopAll(agent)
   },
 )

@@ -68,7 +68,7 @@ describe.each(agentKinds)('ask and self, $kind', ({ kind, startCluster }) => {
         TO_FIND_FAILED,
       )
     } finally {
-      await stopAll(first, second, latin)
+      await stopAll(...agents)
     }
   }, 120_000)
 })
@@ -108,12 +108,11 @@ needs('unix').it.each(agentKinds)(
   'self and ask find a name that mixes UTF-8 with other bytes, on $kind',
   async ({ start }) => {
     const name = 'b\u{10fec3}\u{10febc}ro-M\u{10fefc}ller'
-    const agent = await start({ name })
+    await using agent = await start({ name })
     using client = createClient({ port: agent.port })
     observe(client.stream('query:who').pipe(respond(() => 'me')))
     expect(await valueOf(client.self())).toMatchObject({ name })
     expect(await valueOf(client.ask(name, 'who', '', LONG_TIMEOUT))).toMatchObject({ from: name, text: 'me' })
-    await stopAll(agent)
   },
 )
 

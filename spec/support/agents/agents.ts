@@ -17,8 +17,8 @@ export interface AgentOptions {
   profile?: 'local' | 'lan'
 }
 
-/** An agent of either kind, as the contract specs use it. */
-export interface Agent {
+/** An agent of either kind, as the contract specs use it. `await using` stops it. */
+export interface Agent extends AsyncDisposable {
   readonly name: string
   readonly host: string
   readonly port: number

@@ -10,6 +10,7 @@ export async function startTestAgent(options: AgentOptions = {}): Promise<Agent>
   const facade: Agent = {
     ...{ name, host, port, gossip, authKey },
     stop: () => agent.stop(),
+    [Symbol.asyncDispose]: () => agent.stop(),
     restarted: async () => {
       await agent.restart({ alone: true })
       return facade
