@@ -78,18 +78,14 @@ describe.each(agentKinds)('lookup in the callback of membership, on a $kind', ({
     )
   })
 
-  it.each(OPTIONS)(
-    'no longer finds a member that has just failed, with %j',
-    async (options) => {
-      const [web, db] = await startCluster({ name: 'web' }, { name: 'db' })
-      agents.push(web, db)
-      using service = await startService(web.port, 'db.node.serf', options)
-      expect(await service.foundWhen((members) => members.get('db')?.status === 'alive')).toBe('127.0.0.1')
-      await db.stop()
-      expect(await service.foundWhen((members) => members.get('db')?.status === 'failed')).toBe('ENOTFOUND')
-    },
-    120_000,
-  )
+  it.each(OPTIONS)('no longer finds a member that has just failed, with %j', async (options) => {
+    const [web, db] = await startCluster({ name: 'web' }, { name: 'db' })
+    agents.push(web, db)
+    using service = await startService(web.port, 'db.node.serf', options)
+    expect(await service.foundWhen((members) => members.get('db')?.status === 'alive')).toBe('127.0.0.1')
+    await db.stop()
+    expect(await service.foundWhen((members) => members.get('db')?.status === 'failed')).toBe('ENOTFOUND')
+  })
 })
 
 it.each(OPTIONS)(

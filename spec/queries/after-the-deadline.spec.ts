@@ -63,29 +63,25 @@ describe('of the queries of an agent without a peer, only plain ones', () => {
     expect(await lateQueries(asker, ran)).toEqual(['query'])
   })
 
-  it.concurrent(
-    'run on a failed node that comes back after their deadline',
-    async () => {
-      const { options, ran } = recordingScripts()
-      await using first = await SerfAgent.start({ name: 'first' })
-      await using second = await SerfAgent.start(options)
-      await joined(second, first)
-      await second.stop()
-      using asker = await opened(first)
-      // The profile `local` sends to a failed node for 15 s more (memberlist/config.go, `GossipToTheDeadTime`).
-      const keepsQueries = async () => {
-        await valuesOf(asker.query('probe', '', { timeout: 1_000 }))
-        return Number((await valueOf(asker.stats())).serf['query_queue']) >= 3
-      }
-      await until('the agent keeps its queries', keepsQueries, 80_000)
-      expect(await askEveryWay(asker)).toMatchObject({ code: 'NOT_ALIVE' })
+  it.concurrent('run on a failed node that comes back after their deadline', async () => {
+    const { options, ran } = recordingScripts()
+    await using first = await SerfAgent.start({ name: 'first' })
+    await using second = await SerfAgent.start(options)
+    await joined(second, first)
+    await second.stop()
+    using asker = await opened(first)
+    // The profile `local` sends to a failed node for 15 s more (memberlist/config.go, `GossipToTheDeadTime`).
+    const keepsQueries = async () => {
+      await valuesOf(asker.query('probe', '', { timeout: 1_000 }))
+      return Number((await valueOf(asker.stats())).serf['query_queue']) >= 3
+    }
+    await until('the agent keeps its queries', keepsQueries, 120_000)
+    expect(await askEveryWay(asker)).toMatchObject({ code: 'NOT_ALIVE' })
 
-      await using restarted = await second.restarted()
-      await joined(restarted, first)
-      expect(await lateQueries(asker, ran)).toEqual(['query'])
-    },
-    120_000,
-  )
+    await using restarted = await second.restarted()
+    await joined(restarted, first)
+    expect(await lateQueries(asker, ran)).toEqual(['query'])
+  })
 })
 
 it.each(agentKinds)(

@@ -70,7 +70,7 @@ describe.each(agentKinds)('ask and self, $kind', ({ kind, startCluster }) => {
     } finally {
       await stopAll(...agents)
     }
-  }, 120_000)
+  })
 })
 
 // A template can put the output of `hostname` into `node_name`, with its newline.
