@@ -5,7 +5,7 @@ import { constants } from 'node:os'
 
 const [exec, ...args] = process.argv.slice(2)
 cluster.setupPrimary({ exec, args })
-const worker = cluster.fork().process
-
+// Before the fork, because a spec sends its signal as soon as the worker is ready.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => worker.kill(signal))
+const worker = cluster.fork().process
 worker.on('exit', (status, signal) => process.exit(status ?? 128 + constants.signals[signal]))
