@@ -25,6 +25,11 @@ describe('with ten events a second and a round trip of 2 s, the dashboard', () =
   )
   afterEach(() => jest.useRealTimers())
 
+  // jest does not stop a spec that has timed out.
+  let running: AbortController
+  beforeEach(() => (running = new AbortController()))
+  afterEach(() => running.abort())
+
   /** Returns the names that it has sent, and the largest number that were still missing at the end of a round trip. */
   async function flow(
     { cluster }: Dashboard,
@@ -32,6 +37,7 @@ describe('with ten events a second and a round trip of 2 s, the dashboard', () =
     roundTrips: number,
     send: (name: string, index: number) => Observable<unknown>,
   ) {
+    const { signal } = running
     const counted = () => (cluster.eventTotals.get('user') ?? 0) + (cluster.eventTotals.get('query') ?? 0)
     const sent: string[] = []
     let mostMissing = 0
@@ -41,6 +47,7 @@ describe('with ten events a second and a round trip of 2 s, the dashboard', () =
       for (let index = 0; index < EVENTS_PER_ROUND_TRIP; index++) {
         const name = `purge-${sent.length}`
         await Promise.all([link.delivered(name), valuesOf(send(name, index))])
+        signal.throwIfAborted()
         sent.push(name)
         jest.advanceTimersByTime(100)
       }
@@ -66,7 +73,8 @@ describe('with ten events a second and a round trip of 2 s, the dashboard', () =
     expect(dashboard.cluster.state.events.flatMap(({ names }) => names).reverse()).toEqual(sent)
   })
 
-  // If each batch left an entry in the queue of `concatMap`, the stack would overflow in the pause.
+  // If each batch left an entry in the queue of `concatMap`, the stack would overflow in the pause. That needs
+  // thousands of events, which can take minutes on a busy machine.
   it('still shows events after ten minutes of them and a pause', async () => {
     await using agent = await SerfAgent.start({ name: API })
     using client = createClient({ host: agent.host, port: agent.port })
@@ -79,7 +87,7 @@ describe('with ten events a second and a round trip of 2 s, the dashboard', () =
     await valueOf(send('afterwards'))
     await until('the event after the pause', () => userEventsOf(dashboard) > sent.length)
     expect([userEventsOf(dashboard), gapsOf(dashboard)]).toEqual([sent.length + 1, []])
-  })
+  }, 600_000)
 })
 
 it("a query's countdown begins when it is sent, and does not restart at a response", async () => {
