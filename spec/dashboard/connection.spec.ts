@@ -13,8 +13,9 @@ import { until } from '../support/time/until'
 import { API, connected, dashboardOf, gapsOf, userEventsOf, WEB_1 } from './dashboard'
 import { proxyOf } from './proxy'
 import { slowTunnelTo } from './slow-tunnel'
+import { withinSeconds } from './within-seconds'
 
-jest.setTimeout(PRUNE_DEADLINE)
+jest.setTimeout(PRUNE_DEADLINE + 60_000)
 
 const webServers = (length: number) => Array.from({ length }, (_, index) => ({ name: `web-${index + 1}` }))
 
@@ -26,10 +27,10 @@ function statusesDuring({ url }: Dashboard, work: Promise<unknown>): Promise<num
 }
 
 it.concurrent.each([
-  // The deadline is below the 10 s after which the commands for the log time out.
-  ['within seconds if nothing arrives', false, 8_000],
-  ['after a minute if only the log arrives', true, 90_000],
-])('the next agent takes over %s', async (_when, logArrives, deadline) => {
+  // The limit is below the 10 s after which the commands for the log time out.
+  ['within seconds if nothing arrives', false, 6],
+  ['after a minute if only the log arrives', true, 90],
+])('the next agent takes over %s', async (_when, logArrives, seconds) => {
   const agents = await startCluster({ name: API }, { name: WEB_1 })
   await using first = agents[0]
   await using second = agents[1]
@@ -38,12 +39,15 @@ it.concurrent.each([
   let isBroken = false
   using proxy = await proxyOf(first, (chunk, to, isRequest) => {
     if (isRequest && chunk.includes('monitor')) ofLog.add(to)
-    const isLost = isBroken && isRequest && !(logArrives && ofLog.has(to))
+    const isLost = isBroken && (!logArrives || (isRequest && !ofLog.has(to)))
     if (!isLost) to.write(chunk)
   })
   await using dashboard = await connected([proxy, second])
+  const attempts = jest.spyOn(dashboard.cluster, 'setConnecting')
   isBroken = true
-  await until('the failover', () => dashboard.cluster.state.health?.name === WEB_1, deadline)
+  await withinSeconds(seconds, 'it tries the next agent', () => attempts.mock.calls.length > 0)
+  await until('the failover', () => dashboard.cluster.state.health?.name === WEB_1)
+  expect(attempts).toHaveBeenCalledTimes(1)
   expect(gapsOf(dashboard)).toEqual(['replaced'])
   expect(dashboard.cluster.state.agents[0]?.problem?.error).toBe('does not answer')
 })
@@ -98,7 +102,7 @@ it.concurrent('stays connected while the events that an agent has held back come
   using tunnel = await slowTunnelTo(agent)
   await using dashboard = await connected(tunnel)
   // As after a prune, only the log has arrived for a while. The events then take longer than a reply may usually wait.
-  const congestion = tunnel.congest({ at: 'Coalesce', silence: 8_000, duration: 22_000, oneQueue: false })
+  const congestion = tunnel.congest({ at: 'Coalesce', silence: 12_000, duration: 26_000, oneQueue: false })
   for (let count = 0; count < 500; count++) agent.userEvent('purge', `${count}`, { coalesce: false })
   expect(await statusesDuring(dashboard, congestion)).toEqual([200])
   await until('all events', () => userEventsOf(dashboard) === 500)
@@ -129,8 +133,8 @@ it.concurrent.each<[string, (socket: Socket) => void, string]>([
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const { port } = server.address() as AddressInfo
   await using dashboard = await dashboardOf({ host: '127.0.0.1', port })
-  const error = await until('the cause', () => dashboard.cluster.state.connection.error)
-  expect(error).toBe(`The agent at 127.0.0.1:${port} ${cause}`)
+  await withinSeconds(20, 'the cause', () => dashboard.cluster.state.connection.error !== undefined)
+  expect(dashboard.cluster.state.connection.error).toBe(`The agent at 127.0.0.1:${port} ${cause}`)
 })
 
 // Behind a load balancer, another connection can lead to an agent with other scripts.

@@ -69,7 +69,9 @@ export const userEventsOf = ({ cluster }: Dashboard) => cluster.eventTotals.get(
 export async function connected(...args: Parameters<typeof dashboardOf>) {
   const dashboard = await dashboardOf(...args)
   const { cluster } = dashboard
-  await until('the members', () => cluster.state.members.some(({ roundTrip }) => roundTrip !== undefined))
+  const hasRoundTrip = () => cluster.state.members.some(({ roundTrip }) => roundTrip !== undefined)
+  // That takes some 40 turns of the event loop, and concurrent specs make each of them longer.
+  await until('the members', hasRoundTrip, 60_000)
   return dashboard
 }
 
@@ -85,8 +87,8 @@ export function withBrowser(options: LaunchOptions = {}): {
   let browser: Browser
   // The specs share it, because a page with a context of its own takes more than twice the processor time.
   let context: BrowserContext
-  // The specs of a file run side by side, so each of them takes longer.
-  jest.setTimeout(180_000)
+  // The specs of a file run side by side, so some take nearly a minute even on an idle machine.
+  jest.setTimeout(600_000)
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'serfx-dashboard-'))
     const { status, stderr } = runToEnd(process.execPath, [join(EXAMPLE, 'build.mjs'), folder])
@@ -97,6 +99,7 @@ export function withBrowser(options: LaunchOptions = {}): {
       ...options,
     })
     context = await browser.newContext({ viewport: { width: 1280, height: 860 } })
+    context.setDefaultTimeout(60_000)
   }, BUILD_SPEC_TIMEOUT)
   afterAll(async () => {
     await browser.close()
@@ -109,7 +112,6 @@ export function withBrowser(options: LaunchOptions = {}): {
       const page = await context.newPage()
       if (viewport) await page.setViewportSize(viewport)
       const problems: string[] = []
-      page.setDefaultTimeout(60_000)
       page.on('pageerror', ({ message }) => problems.push(message))
       page.on('request', (request) => {
         if (new URL(request.url()).origin !== new URL(url).origin) problems.push(request.url())

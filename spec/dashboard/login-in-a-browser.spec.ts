@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { killAgent, startAgent } from '../support/hosts/cluster'
-import { DEADLINE, SPEC_TIMEOUT } from '../support/hosts/eventually'
+import { DEADLINE } from '../support/hosts/eventually'
 import type { Host } from '../support/hosts/host'
 import { fromPage } from '../support/hosts/manual'
 import { Network } from '../support/hosts/network'
@@ -10,8 +10,6 @@ import { event, filledForm, member, withBrowser } from './dashboard'
 import { forwardedPort } from './forwarded-port'
 
 const { context, page: built, open } = withBrowser()
-
-jest.setTimeout(SPEC_TIMEOUT)
 
 const PASSWORD = 'open: ü'
 /** The profile `local` notices a failure sooner. */

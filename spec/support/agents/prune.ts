@@ -5,7 +5,7 @@ import { opened } from './opened'
 import type { SerfAgent } from './serf-agent'
 
 /** In ms. Before Serf 0.11.0, prunes take turns, and each takes 6 s. */
-export const PRUNE_DEADLINE = 150_000
+export const PRUNE_DEADLINE = 300_000
 
 /**
  * Turns off some members, and prunes them all before the agent has noticed. Meanwhile, it fires five user events a
