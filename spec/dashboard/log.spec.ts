@@ -19,6 +19,8 @@ import { proxyOf } from './proxy'
 const FOR_ALL = { config: { event_handlers: ['exit 0'] } }
 const MISSING = 'dashboard: lines may be missing here'
 
+afterEach(() => jest.restoreAllMocks())
+
 const fire = (agent: SerfAgent, name: string, payload = '') =>
   serf(agent, 'event', '-coalesce=false', name, payload)
 
@@ -271,11 +273,17 @@ it.concurrent(
   },
 )
 
-it.concurrent('shows one gap for a burst of dropped events', async () => {
+// Not concurrent, because it sets the clock.
+it('shows one gap for a burst of dropped events', async () => {
   await using agent = await TestAgent.start()
   await using dashboard = await connected(agent)
-  const drop = () => agent.log('agent.ipc: Dropping event to ipc.client: 127.0.0.1:1', 'warn')
-  // Each visit finds more of them.
+  let now = Date.now()
+  jest.spyOn(Date, 'now').mockImplementation(() => now)
+  const drop = () => {
+    now += 1_000
+    agent.log('agent.ipc: Dropping event to ipc.client: 127.0.0.1:1', 'warn')
+  }
+  // Each visit finds more of them, a second after the last.
   const burst = agent.requests$.subscribe(({ command }) => command === 'monitor' && drop())
   await until('three visits', () => linesWith(dashboard, 'Dropping').length >= 3)
   burst.unsubscribe()

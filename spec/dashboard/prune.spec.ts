@@ -63,7 +63,10 @@ describe('a member that the agent no longer lists', () => {
     folder = mkdtempSync(join(tmpdir(), 'serfx-history-'))
     history = join(folder, 'agent.jsonl')
   })
-  afterEach(() => rmSync(folder, { recursive: true }))
+  afterEach(() => {
+    jest.restoreAllMocks()
+    rmSync(folder, { recursive: true })
+  })
 
   it('is gone if it was turned off and pruned at once, whether or not the dashboard was running', async () => {
     await using agent = await SerfAgent.start({ name: API, profile: 'lan' })
@@ -141,9 +144,11 @@ describe('a member that the agent no longer lists', () => {
     'is unknown after a failover if it %s the new agent had pruned it',
     async (_what, prunedAgo, aliveFor) => {
       await using standby = await TestAgent.start({ name: WEB_1 })
-      const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() - prunedAgo)
+      const start = Date.now()
+      const now = jest.spyOn(Date, 'now').mockReturnValue(start - prunedAgo)
       standby.log(PRUNED, 'info')
-      now.mockRestore()
+      // The clock stands still, because the prune seems later by the time that the dashboard needs to read the log.
+      now.mockReturnValue(start)
       const since = Date.now() - aliveFor
       writeFileSync(history, JSON.stringify({ name: DB, addr: '10.0.0.3', tags: {}, status: 'alive', since }))
       await using agent = await TestAgent.start(CLUSTER)
