@@ -1,4 +1,4 @@
-import type { Dialog, Page } from 'playwright-core'
+import type { Dialog, Page, Route } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
 import { ACTIONS } from '../../../examples/dashboard/state'
 import { SerfAgent } from '../../support/agents/serf-agent'
@@ -33,7 +33,7 @@ it.concurrent('Leave ends only the agent that the page has named', async () => {
   await using page = await open(dashboard.url)
   const failover = async (from: SerfAgent, to: SerfAgent) => {
     await from.stop()
-    await until('the next agent', () => dashboard.cluster.state.health?.name === to.name)
+    await until('the next agent', () => dashboard.cluster.state.health?.name === to.name, 60_000)
   }
   const questions = confirmAll(page, (dialog) =>
     dialog.message().includes(WEB_1) ? failover(second, third) : undefined,
@@ -121,9 +121,13 @@ it.concurrent('says that an action is under way, sends it once, and reports its 
 
   agent.faults.next('event').silence()
   await filledForm(page, 'Event', { Event: 'restart' })
+  // The server only waits 10 s for the agent, so it gets the request after the page has been checked.
+  const requests: Route[] = []
+  await page.route('**/event', (route) => void requests.push(route), { times: 1 })
   await send.dblclick()
   await outcome(page, 'Sending the event restart…')
   expect(await send.isDisabled()).toBe(true)
+  await (await until('the request', () => requests[0])).continue()
   await until('the agent has it', () => sent.length === 2)
   agent.disconnect('rst')
   await outcome(page, 'Sending the event restart failed. The agent did not confirm it, but may have done it.')

@@ -5,7 +5,7 @@ import { ACTIONS } from '../../../examples/dashboard/state'
 import { freePort } from '../../support/agents/free-port'
 import { SerfAgent } from '../../support/agents/serf-agent'
 import { until } from '../../support/time/until'
-import { API, dashboardOf, event, filledForm, member } from '../dashboard'
+import { API, connected, dashboardOf, event, filledForm, member } from '../dashboard'
 import { built, open } from './browser'
 
 const MEMBERS = fleet(120)
@@ -108,7 +108,7 @@ it.concurrent('a low window keeps two rows of responses below a form with long v
 // scrolls the page instead of the panel.
 it('in a low window, the wheel reaches the end of a long error', async () => {
   await using agent = await SerfAgent.start({ name: API })
-  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['join'] })
+  await using dashboard = await connected(agent, { page: built(), allow: ['join'] })
   await using page = await open(dashboard.url, { width: 960, height: 475 })
   const addresses = Array(6)
     .fill(`127.0.0.1:${await freePort()}`)

@@ -1,6 +1,7 @@
 import type { Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
 import { fleet } from '../../../examples/dashboard/server/fleet'
+import { freePort } from '../../support/agents/free-port'
 import { until } from '../../support/time/until'
 import { API, CLUSTER, dashboardOf, DB, member, WEB_1 } from '../dashboard'
 import { built, context, open } from './browser'
@@ -36,7 +37,7 @@ it.concurrent.each<[string, (page: Page) => Promise<unknown>, string]>([
   ['a paused page', (page) => page.getByRole('button', { name: 'Pause' }).click(), `Paused · ${API}`],
   ['a hidden tab', (page) => page.evaluate(HIDE), API],
 ])('a notification from %s has the new state as its body', async (_, prepare, title) => {
-  await using agent = await TestAgent.start(CLUSTER)
+  await using agent = await TestAgent.start({ ...CLUSTER, port: await freePort() })
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url)
   const next = await allowNotifications(page)
@@ -96,7 +97,7 @@ it.concurrent('a notification does not call the dashboard lost once its server i
 
 // By the Notifications standard, a notification with the tag of an earlier one replaces it without an alert.
 it.concurrent('a change that happens again gets a new tag, which is the same in two tabs', async () => {
-  await using agent = await TestAgent.start(CLUSTER)
+  await using agent = await TestAgent.start({ ...CLUSTER, port: await freePort() })
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using first = await open(dashboard.url)
   await using second = await open(dashboard.url)

@@ -1,7 +1,7 @@
 import type { Locator, Page } from 'playwright-core'
 import { TestAgent } from 'serfx/testing'
 import { fleet } from '../../../examples/dashboard/server/fleet'
-import { API, dashboardOf, filledForm, member } from '../dashboard'
+import { API, connected, filledForm, member } from '../dashboard'
 import { built, open } from './browser'
 
 const CLUSTER = { name: API, members: fleet(120) }
@@ -25,7 +25,7 @@ it.concurrent.each([
   [390, 664],
 ])('at %i×%i, a submit brings the first line of its error into view', async (width, height) => {
   await using agent = await TestAgent.start(CLUSTER)
-  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['query', 'event'] })
+  await using dashboard = await connected(agent, { page: built(), allow: ['query', 'event'] })
   await using page = await open(`${dashboard.url}?status=alive`, { width, height })
   await reach(page, await filledForm(page, 'Event', TOO_LARGE))
   const before = await scrollY(page)
@@ -40,7 +40,7 @@ it.concurrent.each([
   [390, 664],
 ])('at %i×%i, a submit does not scroll if its outcome is already in view', async (width, height) => {
   await using agent = await TestAgent.start(CLUSTER)
-  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['query', 'event'] })
+  await using dashboard = await connected(agent, { page: built(), allow: ['query', 'event'] })
   await using page = await open(`${dashboard.url}?status=alive`, { width, height })
   await reach(page, await filledForm(page, 'Event', TOO_LARGE))
   await page.evaluate('scrollBy(0, 200)')
@@ -53,7 +53,7 @@ it.concurrent.each([
 
 it.concurrent('neither a cancelled question nor a late outcome scrolls a low window', async () => {
   await using agent = await TestAgent.start(CLUSTER)
-  await using dashboard = await dashboardOf(agent, { page: built(), allow: ['query', 'leave'] })
+  await using dashboard = await connected(agent, { page: built(), allow: ['query', 'leave'] })
   await using page = await open(`${dashboard.url}?status=alive`, { width: 960, height: 475 })
   const button = await filledForm(page, 'Leave')
   const request = new Promise<() => Promise<void>>((resolve) => {
@@ -80,7 +80,7 @@ it.concurrent('neither a cancelled question nor a late outcome scrolls a low win
 
 it.concurrent('the Tab key moves through the bar of a narrow window without scrolling', async () => {
   await using agent = await TestAgent.start(CLUSTER)
-  await using dashboard = await dashboardOf(agent, { page: built() })
+  await using dashboard = await connected(agent, { page: built() })
   await using page = await open(dashboard.url, { width: 390, height: 664 })
   await member(page, API).waitFor()
   await page.getByRole('link', { name: 'Members' }).focus()

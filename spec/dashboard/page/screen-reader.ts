@@ -1,4 +1,5 @@
 import { TestAgent } from 'serfx/testing'
+import { freePort } from '../../support/agents/free-port'
 import { until } from '../../support/time/until'
 import { CLUSTER, dashboardOf, DB, member } from '../dashboard'
 import { built, open } from './browser'
@@ -11,7 +12,7 @@ const RECORD_ANNOUNCEMENTS = `
       .observe(region, { subtree: true, childList: true, characterData: true })`
 
 it.concurrent("a screen reader announces each change of the header's state, and of a member", async () => {
-  await using agent = await TestAgent.start(CLUSTER)
+  await using agent = await TestAgent.start({ ...CLUSTER, port: await freePort() })
   await using dashboard = await dashboardOf(agent, { page: built() })
   await using page = await open(dashboard.url)
   await member(page, DB).waitFor()

@@ -3,7 +3,7 @@ import { SerfAgent } from '../../support/agents/serf-agent'
 import { until } from '../../support/time/until'
 import { dashboardOf } from '../dashboard'
 import { proxyOf } from '../proxy'
-import { built, open } from './browser'
+import { built, open, REAL_TIMEOUTS } from './browser'
 
 it.concurrent('several tabs do not wait for each other', async () => {
   await using agent = await SerfAgent.start()
@@ -14,7 +14,8 @@ it.concurrent('several tabs do not wait for each other', async () => {
     if (isRequest && chunk.includes('GET /state')) unanswered.add(to.on('close', () => unanswered.delete(to)))
     else to.write(chunk)
   })
-  const url = `http://${proxy.host}:${proxy.port}/`
+  // A request must time out sooner than Chromium stops waiting for its cache, or this would pass with the cache too.
+  const url = `http://${proxy.host}:${proxy.port}/${REAL_TIMEOUTS}`
   await using first = await open(url)
   await using second = await open(url)
   await using third = await open(url)
