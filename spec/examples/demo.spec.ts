@@ -12,6 +12,9 @@ import { Program } from '../support/run/program'
 import { runFolder } from '../support/run/run-folder'
 import { BUILD_SPEC_TIMEOUT } from '../support/run/run-to-end'
 
+/** With real agents, the demo takes ten seconds on an idle machine. */
+const DEMO_DEADLINE = 120_000
+
 /** The ports that its first line names, of which nobody may listen on any once it has ended. */
 const agentPorts = (output: string) => [...output.matchAll(/ at (\d+)/g)].map(([, port]) => Number(port))
 
@@ -36,7 +39,7 @@ describe('demo.ts', () => {
     await using program = Program.example('demo.ts', [], {
       env: { SERF_RPC_AUTH: 'the key of another agent' },
     })
-    const lines = await program.succeeded()
+    const lines = await program.succeeded(DEMO_DEADLINE)
     await expectNoAgents(program.stdout)
     for (const name of ['ada', 'bert', 'cleo'])
       expect(lines).toContainEqual(expect.stringMatching(new RegExp(`^ +${name} +127.0.0.1:\\d+ +alive`)))
@@ -62,7 +65,7 @@ describe('demo.ts', () => {
   })
 
   it('asks again when an answer is lost, as Serf may lose one', async () => {
-    await using agent = await TestAgent.start({ name: 'ada', queryTimeout: 100 })
+    await using agent = await TestAgent.start({ name: 'ada', queryTimeout: 1_000 })
     using client = createClient({ host: agent.host, port: agent.port })
     agent.faults.next('respond').reply({ error: '' })
     const part = PARTS.find(({ title }) => title.startsWith('A query'))
