@@ -8,7 +8,7 @@ import { newLines } from '../../examples/dashboard/server/log-overlap'
 import { startCluster } from '../support/agents/cluster'
 import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
-import { serf } from '../support/agents/serf-command'
+import { joinAgents, serf } from '../support/agents/serf-command'
 import { valueOf } from '../support/observe/values'
 import { needs } from '../support/run/needs'
 import { runFolder } from '../support/run/run-folder'
@@ -116,7 +116,7 @@ needs('unix').it.concurrent('does not count the old events that a restarted agen
   await using again = await first.restarted()
   await shows(dashboard, 'gap reconnected')
   other.signal('SIGCONT')
-  await serf(other, 'join', again.gossip)
+  await joinAgents(other, again)
   await shows(dashboard, 'user deploy again')
   await fire(other, 'deploy')
   await until('the new event', () => rows(dashboard).length === 5)

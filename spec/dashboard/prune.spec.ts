@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { TestAgent } from 'serfx/testing'
 import type { Dashboard } from '../../examples/dashboard/server/dashboard'
 import { SerfAgent } from '../support/agents/serf-agent'
-import { serf } from '../support/agents/serf-command'
+import { joinAgents, serf } from '../support/agents/serf-command'
 import { until } from '../support/time/until'
 import { API, CLUSTER, dashboardOf, DB, post, WEB_1, WEB_2 } from './dashboard'
 
@@ -76,7 +76,7 @@ describe('a member that the agent no longer lists', () => {
     const bothShow = (name: string) =>
       until(`both show ${name}`, () => [running, stopped].every((one) => statusOf(one, name) === 'alive'))
     await bothShow(API)
-    await serf(agent, 'join', retired.gossip)
+    await joinAgents(agent, retired)
     await bothShow(DB)
     await stopped.close()
 

@@ -150,8 +150,8 @@ it('newest-build.mjs skips old and repeated events', async () => {
 })
 
 it('newest-build.mjs keeps the newest build if older ones come again, which coalescing does not prevent', async () => {
-  await using cluster = await SerfAgent.start({ name: 'web-1' })
-  await using restarted = await SerfAgent.start({ name: 'web-2' })
+  await using cluster = await SerfAgent.start({ name: 'web-1', profile: 'lan' })
+  await using restarted = await SerfAgent.start({ name: 'web-2', profile: 'lan' })
   for (const build of [1, 2]) await serf(cluster, 'event', 'deploy', JSON.stringify({ build }))
   using connection = await opened(restarted)
   using deploys = await listening(connection, connection.stream('user:deploy'))

@@ -1,6 +1,6 @@
 import { Program } from '../support/run/program'
 import { SerfAgent } from '../support/agents/serf-agent'
-import { serf } from '../support/agents/serf-command'
+import { joinAgents } from '../support/agents/serf-command'
 import { until } from '../support/time/until'
 
 const addressOf = ({ host, port }: SerfAgent) => `${host}:${port}`
@@ -12,7 +12,7 @@ describe('log-tail.mts', () => {
     await using program = Program.example('log-tail.mts', [first, second].map(addressOf))
     await program.printed('node-a ')
     await program.printed('node-b ')
-    await serf(first, 'join', second.gossip)
+    await joinAgents(first, second)
     await until('both tell of the other', () =>
       [/^node-a .*EventMemberJoin: node-b/m, /^node-b .*EventMemberJoin: node-a/m].every((line) =>
         line.test(program.stdout),

@@ -6,7 +6,7 @@ import type { ScriptEvent } from 'serfx/handler'
 import { pipeline } from '../fixtures/handler/pipeline'
 import { opened } from '../support/agents/opened'
 import { SerfAgent } from '../support/agents/serf-agent'
-import { serf } from '../support/agents/serf-command'
+import { joinAgents, serf } from '../support/agents/serf-command'
 import { valueOf } from '../support/observe/values'
 import { compileScript } from '../support/run/compile-script'
 import { scriptFolder } from '../support/run/packed'
@@ -57,7 +57,7 @@ it('an agent starts its script for all seven types of event', async () => {
   }
 
   expect(await event('member-join', 'node-a')).toEqual({ type: 'member-join', ...about('node-a', tags) })
-  await serf(agent, 'join', leaving.gossip, failing.gossip)
+  await joinAgents(agent, leaving, failing)
   await serf(agent, 'event', '-coalesce=false', 'deploy', 'abc\n\n')
   await serf(agent, 'query', '-timeout=1s', 'load', 'foo')
   expect(await event('member-join', 'node-b')).toMatchObject(about('node-b', { role: 'a,b', z: '' }))

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
+import { until } from '../time/until'
 
 const run = promisify(execFile)
 
@@ -19,4 +20,16 @@ export async function serf(
     { timeout: 20_000, env: { ...process.env, SERF_RPC_AUTH: '' } },
   )
   return stdout
+}
+
+/**
+ * Joins the agent to each of the others. With the profile `local`, a join fails after 1 s (memberlist/config.go,
+ * `TCPTimeout`), which a busy machine can miss, so this repeats it.
+ */
+export async function joinAgents(
+  agent: Parameters<typeof serf>[0],
+  ...others: { gossip: string }[]
+): Promise<void> {
+  for (const { gossip } of others)
+    await until(`the agent joins ${gossip}`, () => serf(agent, 'join', gossip).catch(() => undefined))
 }
