@@ -14,7 +14,7 @@ export interface AgentOptions {
    * The profile of a real agent. Choose `lan` if a `join` must succeed: it may then take 10 s, instead of 1 s with
    * `local` (memberlist/config.go, `TCPTimeout`). A `TestAgent` has no profile.
    */
-  profile?: 'local' | 'lan'
+  profile?: 'local' | 'lan' | 'wan'
 }
 
 /** An agent of either kind, as the contract specs use it. `await using` stops it. */

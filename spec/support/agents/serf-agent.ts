@@ -19,7 +19,7 @@ export interface SerfAgentOptions {
   /** The gossip key in base64. */
   encryptKey?: string | undefined
   /** Default: `local`, with which specs wait less. */
-  profile?: 'local' | 'lan'
+  profile?: 'local' | 'lan' | 'wan'
   /** More settings for the agent's configuration file, by Serf's names, such as `event_handlers`. */
   config?: Record<string, unknown>
   /** More variables for the environment of the agent, which its handlers inherit. */
