@@ -1,11 +1,11 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { runHandler, TestAgent } from 'serfx/testing'
 import { askOnce } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { fromManual, fromPage, replaced } from '../support/hosts/manual'
-import { JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { packedFolder } from '../support/run/packed'
 import { quote } from '../support/run/quote'
@@ -95,4 +95,22 @@ it("with the flags of the manual, a job does not keep its script's lock", async 
   execFileSync('bash', ['-c', `( flock 200; ${command} ) 200>lock`], { cwd: folder.path })
   await runs(folder.job(options))
   expect(spawnSync('flock', ['--nonblock', folder.at('lock'), 'true']).status).toBe(0)
+})
+
+it.each([
+  ['keeps a PWD that is a link to its cwd', 'current', 'current'],
+  ['corrects a PWD that names another folder', '.', 'v1'],
+])('with the flags of the manual, a job %s', async (_, from, expected) => {
+  await using folder = new JobFolder()
+  const [data, cwd] = [folder.at('data'), folder.at('v1')]
+  for (const path of [data, cwd]) mkdirSync(path)
+  symlinkSync(cwd, folder.at('current'))
+  const files = { state: join(data, 'state.json'), stdout: join(data, 'out') }
+  const options = folder.options({ command: ['printenv', 'PWD'], cwd, ...files })
+  const code = `import { AsyncJob } from 'serfx/jobs'\nnew AsyncJob(${JSON.stringify(options)}).start()`
+  const rows = ['a \\[job', 'the folders', "a job's `cwd`"]
+  const command = commandOf(code, rows, { '/var/lib/backup': data, '/srv/shop': cwd })
+  execFileSync('sh', ['-c', `cd ${quote(folder.at(from))} && ${command}`])
+  await ended(folder.job(options))
+  expect(folder.read('data/out')).toBe(`${folder.at(expected)}\n`)
 })
