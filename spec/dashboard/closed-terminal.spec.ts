@@ -23,7 +23,7 @@ needs('unix').describe('SIGHUP saves the history and ends the dashboard', () => 
   it.each<[string, NodeJS.Signals, string[]]>([
     ['if it comes once', 'SIGHUP', []],
     ['if a second one comes meanwhile', 'SIGHUP', DURING_SAVE],
-    ['if it comes just after SIGTERM', 'SIGTERM', DURING_SAVE],
+    ['if it comes just after SIGTERM, even on a busy machine', 'SIGTERM', DURING_SAVE],
   ])('%s', async (_when, signal, preload) => {
     await using agent = await TestAgent.start()
     const state = mkdtempSync(join(folder, 'state-'))
