@@ -31,6 +31,7 @@ it.each<[string, () => unknown, string | undefined]>([
   ['a character in two pieces', () => Readable.from([Buffer.of(0xc3), Buffer.of(0xbc)]), 'ü'],
   ['a promise of a stream', () => Promise.resolve(Readable.from(['a', '', 'b'])), 'ab'],
   ['a ReadableStream', () => Readable.toWeb(Readable.from(['a', 'b'])), 'ab'],
+  ['a stream with a length', () => Object.assign(Readable.from(['a', 'b']), { length: 2 }), 'ab'],
   ['an empty stream', () => Readable.from([]), ''],
   ['a stream that fails', () => new PassThrough().destroy(new Error('broken')), 'broken'],
 ])('respond reads a stream to its end: %s', async (_, project, expected) => {
