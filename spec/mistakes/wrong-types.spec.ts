@@ -28,11 +28,12 @@ it.each<[string, () => unknown, string]>([
   expect(call).toThrow(message)
 })
 
-const WITH_MAPS = 'write JSON.stringify(value), after converting any Map or Set in it'
+const WITH_MAPS = 'write JSON.stringify(value), after converting any Map, Set or Error in it'
 
 it.each<[string, unknown, string]>([
   ['an object', { version: 2 }, WITH_MAPS],
   ['an object with a Map, like the result of gather', { values: new Map([['web-1', '0.7']]) }, WITH_MAPS],
+  ['an object with an Error', { error: new Error('disk full') }, WITH_MAPS],
   ['a list', ['api'], WITH_MAPS],
   ['a number', 7, 'write JSON.stringify(value)'],
   ['null', null, 'write JSON.stringify(value)'],

@@ -109,7 +109,7 @@ describe('respond', () => {
   })
 
   const [AS_JSON, AS_STREAM] = [
-    'write JSON.stringify(value), after converting any Map or Set in it',
+    'write JSON.stringify(value), after converting any Map, Set or Error in it',
     'write Readable.from(generator()) to send all its values',
   ]
 
