@@ -17,7 +17,9 @@ describe("a job's PWD", () => {
   /** What a job prints whose handler has this `PWD`. A shell would correct the variable itself. */
   async function outputOf(PWD: string | undefined, options: Partial<AsyncJobOptions>): Promise<string> {
     const job = folder.job({ command: ['printenv', 'PWD'], stdout: folder.at('out'), ...options })
-    const inherited = jest.replaceProperty(process, 'env', { ...process.env, PWD })
+    const env = { ...process.env, PWD }
+    if (PWD === undefined) delete env.PWD
+    const inherited = jest.replaceProperty(process, 'env', env)
     job.start()
     inherited.restore()
     expect(await ended(job)).toMatchObject({ status: 'finished' })
@@ -30,6 +32,10 @@ describe("a job's PWD", () => {
     ['nothing', ''],
   ])('is its cwd if that of the handler names %s', async (_, PWD) => {
     expect(await outputOf(PWD, { cwd: folder.at('releases/v1') })).toBe(folder.at('releases/v1'))
+  })
+
+  it('is its cwd if the handler has none, as under systemd', async () => {
+    expect(await outputOf(undefined, { cwd: folder.at('current') })).toBe(folder.at('releases/v1'))
   })
 
   it('is its cwd if `environment` names another folder, as a copy of process.env does', async () => {
@@ -46,7 +52,14 @@ describe("a job's PWD", () => {
     expect(await outputOf('/', {})).toBe('/')
   })
 
-  it('stays unset if `environment` removes it', async () => {
-    expect(await outputOf('/', { cwd: folder.path, environment: { PWD: undefined } })).toBe('')
+  it('stays unset if the handler has none, and the job has no cwd', async () => {
+    expect(await outputOf(undefined, { command: ['env'] })).not.toMatch(/^PWD=/m)
   })
+
+  it.each(['/', undefined])(
+    'stays unset if `environment` removes it, and the handler has %p',
+    async (PWD) => {
+      expect(await outputOf(PWD, { cwd: folder.path, environment: { PWD: undefined } })).toBe('')
+    },
+  )
 })
