@@ -14,7 +14,8 @@ jest.setTimeout(SPEC_TIMEOUT)
 
 const VERSIONS = ['v1', 'v2', 'v3']
 const DEPLOYMENTS = VERSIONS.map((version) => `finished deploy ${version}`)
-const SIGNALS = "process.on('SIGTERM', finish).once('SIGINT', finish)"
+/** The worker's last two lines, which the manual tells a service to delete. */
+const SIGNALS = fromManual('worker.mjs').trimEnd().split('\n').slice(-2).join('\n')
 
 const alone = (host: Host, code = workerCode()): string => host.write('worker.mjs', code)
 
