@@ -1,9 +1,9 @@
 // Faults and orders of events that the specs on hosts cannot bring about reliably.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { filter, map } from 'rxjs'
 import { TestAgent } from 'serfx/testing'
-import { replaced, withoutPause } from '../support/hosts/manual'
+import { fromPage, replaced, withoutPause } from '../support/hosts/manual'
 import { observe } from '../support/observe/recording'
 import { folder, save, start } from '../support/run/manual-program'
 import { until } from '../support/time/until'
@@ -92,4 +92,20 @@ it('with two at once, rolling-restart.mjs waits for each node to be alive with i
   expect(program.output.stdout).not.toContain('web-2 restarted')
   agent.join({ name: 'web-2', tags })
   expect(await program.ended).toMatchObject({ status: 0, stderr: '' })
+})
+
+it("with delivery.md's retry for catching up, a service beside a lone agent ends after its drain", async () => {
+  await using agent = await TestAgent.start()
+  const retry = replaced(fromPage('delivery.md', /and add `(retry[^`]+)`/), '1_000', '3_600_000')
+  const code = `import { retry, takeUntil, tap } from 'rxjs'
+    import { createClient } from 'serfx'
+    const client = createClient()
+    const drain = ({ code }) => setImmediate(() => client.drain().subscribe(() => console.log(code)))
+    client
+      .gather('flags', undefined, { atLeast: 2 })
+      .pipe(tap({ error: drain }), ${retry}, ${fromPage('delivery.md', /After `retry`, add `([^`]+)`/)})
+      .subscribe()`
+  writeFileSync(join(folder, 'catch-up.mjs'), code)
+  await using program = start(agent, 'catch-up.mjs')
+  expect(await program.ended).toEqual({ status: 0, stdout: 'TOO_FEW_MEMBERS\n', stderr: '' })
 })
