@@ -1,4 +1,4 @@
-# Runs the README's two lines on macOS and Windows. The release does not wait for this workflow.
+# Runs the demo and all tests on macOS and Windows. The release does not wait for this workflow.
 name: macOS and Windows
 
 on:
@@ -35,8 +35,8 @@ jobs:
           cache: false
       # setup-go has added Go's folder for programs to the PATH.
       - run: go install github.com/hashicorp/serf/cmd/serf@v0.11.0
-      # Without Serf, the demo would simulate its agents, and `npm test` would skip specs.
+      # Without Serf, the demo would simulate its agents, and the tests would skip specs.
       - run: serf version
       - run: npm ci
       - run: npm run demo
-      - run: npm test
+      - run: npm run test:all

@@ -1,4 +1,4 @@
-# Runs the README's two lines on real Ubuntu, which is otherwise only simulated. The image changes with each LTS
+# Runs the demo and all tests on real Ubuntu, which is otherwise only simulated. The image changes with each LTS
 # version, so a release does not wait for this workflow.
 name: Ubuntu
 
@@ -30,8 +30,8 @@ jobs:
         with:
           node-version: 26
       - run: npm ci && npm run demo
-      - run: npm ci && npm test
-      # Without the other programs, the demo would simulate its agents, and `npm test` would skip specs.
+      - run: npm ci && npm run test:all
+      # Without the other programs, the demo would simulate its agents, and the tests would skip specs.
       - name: Check that only Chromium is missing
         run: |
           missing=$(scripts/setup --missing)

@@ -1,9 +1,10 @@
 const { default: Sequencer } = require('@jest/test-sequencer')
 
-/** The specs on hosts mostly wait, so `npm test` can lint in the meantime. The others would delay the end. */
+/** The specs on hosts mostly wait, so the lint can run in the meantime. The others would delay the end. */
 const FIRST = [
   /\/spec\/hosts\//,
   /\/spec\/(dashboard\/(page|agents|connection)|random\/promises|package\/types)\.spec/,
+  /\/(busy-process|busy-shutdown|blocked-agent|after-the-deadline|one-rule-for-selecting)\.spec/,
 ]
 
 const rankOf = ({ path }) => [...FIRST, /./].findIndex((pattern) => pattern.test(path.replaceAll('\\', '/')))
