@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { jobControl } from 'serfx/jobs'
 import { fromManual } from '../support/hosts/manual'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { until } from '../support/time/until'
 
@@ -24,7 +24,7 @@ const isRunning = (step: string) =>
 async function startSteps(command: string) {
   writeFileSync(folder.at('copy'), COPY, { mode: 0o755 })
   const job = folder.job({ command, cwd: folder.path })
-  job.start()
+  startAndWait(job)
   await runs(job)
   await until('both steps run', () => isRunning('one') && isRunning('two'))
   return job

@@ -5,7 +5,15 @@ import { jobControl, type AsyncJobOptions, type JobState } from 'serfx/jobs'
 import { askOnce } from '../support/agents/ask'
 import { SerfAgent } from '../support/agents/serf-agent'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
-import { AN_HOUR, ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import {
+  AN_HOUR,
+  ended,
+  failingProgram,
+  JobFolder,
+  runs,
+  withRuntime,
+  withSlowClock,
+} from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { quote } from '../support/run/quote'
 import { until } from '../support/time/until'
@@ -19,7 +27,7 @@ afterEach(() => folder[Symbol.asyncDispose]())
 /** Makes a job, and a function that gives its answer to a word. */
 function control(options: Partial<AsyncJobOptions> = {}) {
   const job = folder.job({ command: ['sleep', '300'], stdout: folder.at('out'), ...options })
-  return { job, ask: (text: string) => jobControl(job)({ text }) }
+  return { job, ask: (text: string) => withSlowClock(() => jobControl(job)({ text })) }
 }
 
 it('jobs are started, checked and killed by queries, and run on when their agent is killed', async () => {

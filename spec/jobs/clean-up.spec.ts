@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AsyncJob } from 'serfx/jobs'
-import { AN_HOUR, ended, JobFolder } from '../support/run/job-folder'
+import { AN_HOUR, ended, JobFolder, startAndWait } from '../support/run/job-folder'
 import { FIXTURES } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
 import { isAlive } from '../support/run/processes'
@@ -31,7 +31,7 @@ needs('linux').it.each([
     writeFileSync(folder.at('clean-up'), CLEAN_UP)
     writeFileSync(folder.at('steps'), String(steps))
     const job = folder.job({ command: 'sh work && echo done', cwd: folder.path, forceKillAfterDelay: 300 })
-    folder.withPreload(join(FIXTURES, 'hand-over-during-list.cjs'), () => job.start())
+    folder.withPreload(join(FIXTURES, 'hand-over-during-list.cjs'), () => startAndWait(job))
     await until('the trap is set', () => existsSync(folder.at('ready')))
     expect(job.stop()).toBe('success')
     await until('the last step runs', () => existsSync(folder.at('begun-0')))
@@ -45,7 +45,7 @@ needs('unix').describe('a command that ends politely at SIGTERM', () => {
   async function stateAfter(status: number, end: (job: AsyncJob) => unknown, timeout = 0) {
     const command = `trap 'exit ${status}' TERM; : >ready; while :; do sleep 0.05; done`
     const job = folder.job({ command, cwd: folder.path, timeout, forceKillAfterDelay: AN_HOUR })
-    folder.withPreload(join(FIXTURES, 'held-timers.cjs'), () => job.start())
+    folder.withPreload(join(FIXTURES, 'held-timers.cjs'), () => startAndWait(job))
     await until('the trap is set', () => existsSync(folder.at('ready')))
     end(job)
     const { exitstatus, signal, timedOut } = await ended(job)

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import type { AsyncJob } from 'serfx/jobs'
 import { startTimesOf } from '../../lib/jobs/processes'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { endProcess, processStatus } from '../support/run/processes'
 import { until } from '../support/time/until'
@@ -34,7 +34,7 @@ needs('linux').describe('a job whose main thread has ended', () => {
       timeout,
       stderr: folder.at('errors'),
     }))
-    job.start()
+    startAndWait(job)
     const isZombie = () => hasOnlyOtherThread(job.state().pid)
     await until('the main thread has ended', () => isZombie() || /finished|failed/.test(job.state().status))
     if (job.state().timedOut !== true) {
@@ -62,7 +62,7 @@ needs('linux').describe('a job whose main thread has ended', () => {
 needs('linux').it('stop ends a job whose killed supervisor still has other threads', async () => {
   await using folder = new JobFolder()
   const job = folder.job({ command: ['sleep', '300'] })
-  job.start()
+  startAndWait(job)
   const state = await runs(job)
   endProcess(state.ppid)
   // The threads of a killed Node end within milliseconds. So Perl, which stays that way, takes its place.

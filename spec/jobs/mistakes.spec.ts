@@ -32,7 +32,7 @@ needs('unix').it.each([
   ['the value of a promise', ['done']],
   ['the callback of a test hook', [() => undefined]],
 ])('start and stop ignore %s without a warning', (_what, args) => {
-  expect([call('start', ...args), call('stop', ...args)]).toEqual(['success', 'success'])
+  expect([withSlowClock(() => call('start', ...args)), call('stop', ...args)]).toEqual(['success', 'success'])
   expect(warnings).toEqual([])
 })
 

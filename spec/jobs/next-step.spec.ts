@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AsyncJobOptions } from 'serfx/jobs'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { buildEntry, elsewhere, FIXTURES } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
 import { endProcess, isAlive } from '../support/run/processes'
@@ -32,7 +32,7 @@ needs('linux').describe.each([
 
   async function startStep() {
     const job = folder.job(optionsWith())
-    withRace(() => job.start())
+    withRace(() => startAndWait(job))
     await until('the step runs', () => existsSync(folder.at('ready')))
     return runs(job)
   }
@@ -58,7 +58,7 @@ needs('linux').describe.each([
   })
 
   it('the timeout', async () => {
-    withRace(() => folder.job(optionsWith({ timeout: 1 })).start())
+    withRace(() => startAndWait(folder.job(optionsWith({ timeout: 1 }))))
     await expectEnd({ status: 'finished', signal: 'SIGTERM', timedOut: true })
   })
 
@@ -77,7 +77,7 @@ needs('linux').it(
     writeFileSync(folder.at('step'), `trap '' TERM; (sleep 300 &); ${STEP}`)
     writeFileSync(folder.at('work'), `trap '' TERM; : >ignores-SIGTERM; timeout 1h sh step; : >next`)
     const job = folder.job({ command: 'sh work && echo done', cwd: folder.path, forceKillAfterDelay: 100 })
-    withRace(() => job.start())
+    withRace(() => startAndWait(job))
     await until('the step runs', () => existsSync(folder.at('ready')))
     expect(job.stop()).toBe('success')
     expect(await ended(job)).toMatchObject({ status: 'finished', signal: 'SIGTERM' })

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { AsyncJobOptions } from 'serfx/jobs'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { buildEntry, elsewhere } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
 
@@ -25,14 +25,14 @@ it('under an older Node, a job fails with the path and version of that Node', ()
 
 it('it also does if only its supervisor gets that Node, as from the PATH of a single executable', () => {
   const job = folder.job({ command: 'true' })
-  expect(folder.withPreload(OLDER_NODE, () => job.start())).toBe('failed')
+  expect(folder.withPreload(OLDER_NODE, () => startAndWait(job))).toBe('failed')
   expect(job.state()).toMatchObject({ status: 'failed', error: TOO_OLD })
 })
 
 it('an older Node can check and stop a running job', async () => {
   const options = folder.options({ command: ['sleep', '300'] })
   const job = folder.job(options)
-  job.start()
+  startAndWait(job)
   await runs(job)
   expect(withOlderNode(options, 'check', 'stop')).toEqual([expect.stringContaining('"running"'), 'success'])
   expect(await ended(job)).toMatchObject({ status: 'finished', signal: 'SIGTERM' })

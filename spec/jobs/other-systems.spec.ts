@@ -2,7 +2,7 @@ import { renameSync, writeFileSync } from 'node:fs'
 import { SerfError } from 'serfx'
 import { jobControl } from 'serfx/jobs'
 import { thrown } from '../support/observe/thrown'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { endProcess, isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
@@ -43,7 +43,7 @@ needs('unix').describe('in a sandbox of macOS that cannot start ps', () => {
 
   it('start fails, says why, and leaves no process', () => {
     const job = folder.job({ command: ['sleep', '300'] })
-    expect(inSandbox(() => job.start())).toBe('failed')
+    expect(inSandbox(() => startAndWait(job))).toBe('failed')
     expect(job.state()).toMatchObject({ status: 'failed', error: expect.stringContaining('a job needs ps') })
     expect(folder.processes()).toEqual([])
     expect(inSandbox(() => jobControl(job)({ text: 'restart' }))).toMatch(/^failed: a job needs ps.*ENOENT/)
@@ -51,7 +51,7 @@ needs('unix').describe('in a sandbox of macOS that cannot start ps', () => {
 
   it('a job that was started outside is still running, is never reaped, and can be stopped', async () => {
     const job = folder.job({ command: ['sleep', '300'] })
-    job.start()
+    startAndWait(job)
     const state = await runs(job)
     expect(inSandbox(() => [job.state(), job.stateInfo()])).toEqual([state, job.stateInfo()])
     expect(inSandbox(() => [job.reap(), job.kill(), job.stop()])).toEqual(['failed', 'failed', 'success'])
@@ -63,14 +63,14 @@ needs('unix').describe('in a sandbox of macOS that cannot start ps', () => {
     writeFileSync(folder.at('ps'), '#!/bin/sh\nexit 1\n', { mode: 0o755 })
     const job = folder.job({ command: ['sleep', '300'] })
     expect(inSandbox(() => jobControl(job)({ text: 'start' }))).toMatch(/^failed: a job needs ps/)
-    expect([job.reap(), job.start()]).toEqual(['success', 'success'])
+    expect([job.reap(), startAndWait(job)]).toEqual(['success', 'success'])
     await runs(job)
     expect(inSandbox(() => [job.state().status, job.reap()])).toEqual(['running', 'failed'])
   })
 
   it('a job whose processes have been killed is lost', async () => {
     const job = folder.job({ command: ['sleep', '300'] })
-    job.start()
+    startAndWait(job)
     const { pid, ppid } = await runs(job)
     // Without `ps`, a zombie counts as alive, and in a container process 1 may never reap an orphan. So the supervisor
     // must outlive its command. It finds no state file, and exits without recording the end, as if it had been killed.
@@ -88,7 +88,7 @@ needs('unix').it('a job runs, and cannot be reaped, if only its supervisor canno
     "Object.defineProperty(process, 'platform', { value: 'darwin' }); process.env.PATH = '/nowhere'"
   writeFileSync(folder.at('mac.cjs'), asMac)
   const job = folder.job({ command: ['sleep', '300'] })
-  expect(folder.withPreload(folder.at('mac.cjs'), () => job.start())).toBe('success')
+  expect(folder.withPreload(folder.at('mac.cjs'), () => startAndWait(job))).toBe('success')
   await until('it has started', () => job.state().status !== 'invoking')
   expect([job.state().status, job.reap(), job.kill()]).toEqual(['running', 'failed', 'success'])
   expect(await ended(job)).toMatchObject({ status: 'finished', signal: 'SIGKILL' })

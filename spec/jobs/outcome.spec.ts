@@ -3,7 +3,15 @@ import { readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { bootId, processesOf } from '../../lib/jobs/processes'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
-import { becomes, ended, failingProgram, JobFolder, runs, withRuntime } from '../support/run/job-folder'
+import {
+  becomes,
+  ended,
+  failingProgram,
+  JobFolder,
+  runs,
+  startAndWait,
+  withRuntime,
+} from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { endProcess, isAlive } from '../support/run/processes'
 import { until } from '../support/time/until'
@@ -24,7 +32,7 @@ function gatedCommand() {
 function gatedJob() {
   const { command, open } = gatedCommand()
   const job = folder.job({ command })
-  job.start()
+  startAndWait(job)
   return { job, open }
 }
 
@@ -48,7 +56,7 @@ describe('the end of the command is recorded', () => {
   it('when systemd signals all processes of the service', async () => {
     const command = 'trap "sleep 0.3; exit 4" TERM; echo up; while :; do sleep 0.05; done'
     const job = folder.job({ command, stdout: folder.at('out') })
-    job.start()
+    startAndWait(job)
     const { pid, ppid } = await runs(job)
     await until('its trap is set', () => folder.read('out') === 'up\n')
     for (const process of [ppid, pid]) endProcess(process, 'SIGTERM')
@@ -86,10 +94,10 @@ describe('the end of the command is recorded', () => {
 
   it('but not in the state file of the next job', async () => {
     const job = folder.job({ command: ['sleep', '300'] })
-    job.start()
+    startAndWait(job)
     const { pid, ppid } = await runs(job)
     rmSync(folder.at('state.json'))
-    expect(job.start()).toBe('success')
+    expect(startAndWait(job)).toBe('success')
     const next = await runs(job)
     endProcess(pid)
     await until('its supervisor is gone', () => !isAlive(ppid))
@@ -118,7 +126,7 @@ describe('the end of the command is recorded', () => {
 describe('a job is lost', () => {
   it('when its supervisor was killed, as soon as the command has ended', async () => {
     const job = folder.job({ command: ['sleep', '300'] })
-    job.start()
+    startAndWait(job)
     const { pid, ppid } = await runs(job)
     endProcess(ppid)
     await until('it is gone', () => !isAlive(ppid))
@@ -130,16 +138,16 @@ describe('a job is lost', () => {
 
   it('at once when its supervisor cannot run', async () => {
     const job = folder.job({ command: 'true' })
-    expect(withRuntime(failingProgram(), () => job.start())).toBe('failed')
+    expect(withRuntime(failingProgram(), () => startAndWait(job))).toBe('failed')
     const error = expect.stringContaining('its supervisor ended at once')
     expect(await ended(job)).toMatchObject({ status: 'lost', error })
-    expect([job.reap(), job.start()]).toEqual(['success', 'success'])
+    expect([job.reap(), startAndWait(job)]).toEqual(['success', 'success'])
     expect(await ended(job)).toMatchObject({ status: 'finished' })
   })
 
   it('when the machine was rebooted', async () => {
     const job = folder.job({ command: ['sleep', '300'] })
-    job.start()
+    startAndWait(job)
     const { pid } = await runs(job)
     writeFileSync(folder.at('state.json'), folder.read('state.json').replace(/"boot":"./, '"boot":"x'))
     expect([job.state().status, job.kill(), job.stop()]).toEqual(['lost', 'failed', 'failed'])

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AsyncJobOptions } from 'serfx/jobs'
-import { becomes, ended, JobFolder, runs } from '../support/run/job-folder'
+import { becomes, ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { buildEntry, FIXTURES } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
 
@@ -56,7 +56,7 @@ describe('a handler that may not read /proc', () => {
   it("does not take another program's running job for lost, and can stop it", async () => {
     const options = folder.options({ command: ['sleep', '300'] })
     const job = folder.job(options)
-    job.start()
+    startAndWait(job)
     const { pid } = await runs(job)
     const answers = handlerOf(options)('check', 'reap', 'restart', 'kill', 'stop')
     expect(answers).toEqual([expect.stringContaining('"running"'), 'failed', 'failed', 'failed', 'success'])

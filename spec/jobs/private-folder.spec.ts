@@ -1,7 +1,7 @@
 import { execSync } from 'node:child_process'
 import { chmodSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { fromManual, replaced } from '../support/hosts/manual'
-import { ended, JobFolder } from '../support/run/job-folder'
+import { ended, JobFolder, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { quote } from '../support/run/quote'
 
@@ -17,7 +17,7 @@ needs('linux').it.each(['a new', 'an open'])("the manual's command makes %s fold
   execSync(replaced(asThisUser, '/var/lib/backup', quote(backup)))
 
   const job = folder.job({ command: 'echo secret', state: `${backup}/state.json`, stdout: `${backup}/log` })
-  job.start()
+  startAndWait(job)
   await ended(job)
   expect(folder.read('backup/log')).toBe('secret\n')
   expect(statSync(backup).mode & 0o777).toBe(0o700)
@@ -29,7 +29,7 @@ needs('unix').it('a new log is private, and an existing one keeps its mode', asy
   writeFileSync(stderr, '')
   chmodSync(stderr, 0o644)
   const job = folder.job({ command: 'echo secret; echo error >&2', stdout, stderr })
-  job.start()
+  startAndWait(job)
   await ended(job)
   expect([stdout, stderr].map((file) => statSync(file).mode & 0o777)).toEqual([0o600, 0o644])
   expect([folder.read('new'), folder.read('shipped')]).toEqual(['secret\n', 'error\n'])

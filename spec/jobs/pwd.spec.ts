@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync } from 'node:fs'
 import type { AsyncJobOptions } from 'serfx/jobs'
-import { ended, JobFolder } from '../support/run/job-folder'
+import { ended, JobFolder, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 
 const { describe } = needs('unix')
@@ -20,7 +20,7 @@ describe("a job's PWD", () => {
     const env = { ...process.env, PWD }
     if (PWD === undefined) delete env.PWD
     const inherited = jest.replaceProperty(process, 'env', env)
-    job.start()
+    startAndWait(job)
     inherited.restore()
     expect(await ended(job)).toMatchObject({ status: 'finished' })
     return folder.read('out').trimEnd()

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import fs, { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 
 const { it } = needs('unix')
@@ -53,13 +53,13 @@ it('a folder, a device and a named pipe are never deleted', () => {
 
 it('a job is not reaped if another process has just reaped and started it', async () => {
   const job = folder.job({ command: ['sleep', '300'] })
-  job.start()
+  startAndWait(job)
   await runs(job)
   job.kill()
   await ended(job)
   const { renameSync } = fs
   const rename = jest.spyOn(fs, 'renameSync').mockImplementationOnce((...paths) => {
-    expect([job.reap(), job.start()]).toEqual(['success', 'success']) // The other process is faster.
+    expect([job.reap(), startAndWait(job)]).toEqual(['success', 'success']) // The other process is faster.
     renameSync(...paths)
   })
   expect(job.reap()).toBe('failed')

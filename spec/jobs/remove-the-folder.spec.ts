@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 import { lastValueFrom } from 'rxjs'
 import type { AsyncJob } from 'serfx/jobs'
 import { fromPage } from '../support/hosts/manual'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { isAlive, stopProcess } from '../support/run/processes'
 import { turn } from '../support/time/turn'
@@ -18,9 +18,9 @@ function runLineOfManual(job: AsyncJob): Promise<void> {
 }
 
 const situations: [string, string, (job: AsyncJob) => unknown][] = [
-  ['is running', 'finished', (job) => (job.start(), runs(job))],
-  ['is being started', 'finished', (job) => job.start()],
-  ['has ended', 'finished', (job) => (job.start(), job.stop(), ended(job))],
+  ['is running', 'finished', (job) => (startAndWait(job), runs(job))],
+  ['is being started', 'finished', (job) => startAndWait(job)],
+  ['has ended', 'finished', (job) => (startAndWait(job), job.stop(), ended(job))],
   ['was never started', 'absent', () => undefined],
 ]
 
@@ -51,7 +51,7 @@ it.each(situations)(
 it("the manual's line waits until a slow supervisor has recorded the end of the job", async () => {
   await using folder = new JobFolder()
   const job = folder.job({ command: ['sleep', '300'] })
-  job.start()
+  startAndWait(job)
   const { pid, ppid: supervisor } = await runs(job)
   await stopProcess(supervisor)
 

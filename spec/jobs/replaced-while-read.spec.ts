@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import type * as Fs from 'node:fs'
 import type { AsyncJob } from 'serfx/jobs'
-import { JobFolder, runs } from '../support/run/job-folder'
+import { JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { isAlive } from '../support/run/processes'
 import { blocked } from '../support/time/blocked'
@@ -29,14 +29,14 @@ const reaches = (job: AsyncJob, status: string): void => blocked(status, () => j
 it('a job that ends and starts again while its state is read has the state of the new run', async () => {
   await using folder = new JobFolder()
   const job = folder.job({ command: ['sleep', '300'] })
-  job.start()
+  startAndWait(job)
   const first = await runs(job)
   holdUpReader(folder.at('state.json'), () => {
     job.kill()
     reaches(job, 'finished')
     blocked('the end of the supervisor', () => !isAlive(first.ppid))
     job.reap()
-    job.start()
+    startAndWait(job)
     reaches(job, 'running')
   })
   const state = job.state()

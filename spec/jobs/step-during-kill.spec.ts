@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AsyncJobOptions } from 'serfx/jobs'
-import { ended, JobFolder, runs } from '../support/run/job-folder'
+import { ended, JobFolder, runs, startAndWait } from '../support/run/job-folder'
 import { buildEntry, elsewhere, FIXTURES } from '../support/run/jobs-entry'
 import { needs } from '../support/run/needs'
 import { until } from '../support/time/until'
@@ -36,7 +36,7 @@ needs('linux').describe.each([
   }
 
   it('does not survive kill', async () => {
-    folder.job(optionsWith()).start()
+    startAndWait(folder.job(optionsWith()))
     await until('the job is ready', () => existsSync(folder.at('ready')))
     const { file } = buildEntry(folder.path)
     expect(withRace(() => elsewhere(file, optionsWith(), 'kill'))).toEqual(['success'])
@@ -45,7 +45,7 @@ needs('linux').describe.each([
 
   it('does not survive stop', async () => {
     const job = folder.job(optionsWith())
-    withRace(() => job.start())
+    withRace(() => startAndWait(job))
     await runs(job)
     await until('the job is ready', () => existsSync(folder.at('ready')))
     expect(job.stop()).toBe('success')
@@ -53,7 +53,7 @@ needs('linux').describe.each([
   })
 
   it('does not survive the timeout', async () => {
-    withRace(() => folder.job(optionsWith({ timeout: 500 })).start())
+    withRace(() => startAndWait(folder.job(optionsWith({ timeout: 500 }))))
     await expectNoSurvivor()
   })
 })

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { jobControl, type AsyncJobOptions } from 'serfx/jobs'
-import { ended, JobFolder } from '../support/run/job-folder'
+import { ended, JobFolder, startAndWait } from '../support/run/job-folder'
 import { needs } from '../support/run/needs'
 import { quote } from '../support/run/quote'
 import { until } from '../support/time/until'
@@ -14,7 +14,7 @@ afterEach(() => folder[Symbol.asyncDispose]())
 /** Starts a job with two logs, unless the options say otherwise. */
 function start(options: Partial<AsyncJobOptions> & Pick<AsyncJobOptions, 'command'>) {
   const job = folder.job({ stdout: folder.at('out'), stderr: folder.at('err'), cwd: folder.path, ...options })
-  job.start()
+  startAndWait(job)
   return { job, tail: () => jobControl(job)({ text: 'tail' }) }
 }
 

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { AsyncJob, type JobState } from 'serfx/jobs'
+import { AsyncJob, type JobResult, type JobState } from 'serfx/jobs'
 import type { AsyncJobOptions } from 'serfx/jobs'
 import which from 'which'
 import { supervisorProgram } from '../../../lib/jobs/supervisor-program'
@@ -32,12 +32,8 @@ export class JobFolder {
     }
   }
 
-  /** A job whose `start` waits for the supervisor on a busy machine too. */
   job(options: Partial<AsyncJobOptions> & Pick<AsyncJobOptions, 'command'>): AsyncJob {
-    const job = new AsyncJob(this.options(options))
-    const start = job.start.bind(job)
-    job.start = (...ignored) => withSlowClock(() => start(...ignored))
-    return job
+    return new AsyncJob(this.options(options))
   }
 
   read(file: string): string {
@@ -116,6 +112,9 @@ export function withSlowClock<T>(call: () => T): T {
     now.mockRestore()
   }
 }
+
+/** Calls `job.start()`, and lets it wait for the supervisor on a busy machine too. */
+export const startAndWait = (job: AsyncJob): JobResult => withSlowClock(() => job.start())
 
 /** Calls `start` as if this program ran under another runtime. */
 export function withRuntime<T>(path: string, start: () => T): T {
