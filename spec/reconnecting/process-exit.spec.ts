@@ -35,11 +35,10 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-/**
- * Runs a script. Once its work is done it has to end by itself, sooner than the first of the client's timers fires,
- * which takes 10 s.
- */
-async function ends(body: string, port = agent.port): Promise<string> {
+const WATCH_EXIT = `require(${JSON.stringify(join(root, 'spec/fixtures/handler/watch-exit.cjs'))})()`
+
+/** Runs a script. Once its work is done, nothing may keep it alive, unless it `stays`. */
+async function ends(body: string, port = agent.port, { stays = false } = {}): Promise<string> {
   const file = join(folder, `script-${Math.random().toString(36).slice(2)}.js`)
   writeFileSync(
     file,
@@ -49,8 +48,7 @@ async function ends(body: string, port = agent.port): Promise<string> {
      const main = async () => { ${body} }
      const done = (value) => {
        console.log(value)
-       const start = performance.now()
-       process.once('exit', () => performance.now() - start > 9_000 && console.log('something held it'))
+       ${stays ? '' : WATCH_EXIT}
      }
      main().then(done, (error) => done(error.code))`,
   )
@@ -121,7 +119,7 @@ describe('a script ends by itself', () => {
       process.kill(${doomed.pid}, 'SIGKILL')
       setTimeout(() => client.close(), 1_000).unref()
       return 'waiting'`
-    const done = ends(body, doomed.port)
+    const done = ends(body, doomed.port, { stays: true })
     await doomed.exited()
     expect(await done).toBe('waiting\ncompleted')
     await doomed.stop()
