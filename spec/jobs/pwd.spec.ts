@@ -17,7 +17,7 @@ describe("a job's PWD", () => {
   /** What a job prints whose handler has this `PWD`. A shell would correct the variable itself. */
   async function outputOf(PWD: string | undefined, options: Partial<AsyncJobOptions>): Promise<string> {
     const job = folder.job({ command: ['printenv', 'PWD'], stdout: folder.at('out'), ...options })
-    const env = { ...process.env, PWD }
+    const env: NodeJS.ProcessEnv = { ...process.env, PWD }
     if (PWD === undefined) delete env.PWD
     const inherited = jest.replaceProperty(process, 'env', env)
     startAndWait(job)

@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { AsyncJob, type JobResult, type JobState } from 'serfx/jobs'
 import type { AsyncJobOptions } from 'serfx/jobs'
@@ -64,6 +64,15 @@ export class JobFolder {
   /** Lets the timers of a supervisor fire that has loaded held-timers.cjs. */
   releaseTimers(job: AsyncJob): void {
     writeFileSync(this.at(`release-${job.state().ppid}`), '')
+  }
+
+  /** Waits until such a supervisor has set this many timers, and returns their delays. */
+  timerDelays(job: AsyncJob, count: number): Promise<number[]> {
+    const file = `delays-${job.state().ppid}`
+    return until(`the supervisor has set ${count} timers`, () => {
+      const lines = existsSync(this.at(file)) ? this.read(file).split('\n').slice(0, -1) : []
+      return lines.length >= count ? lines.map(Number) : undefined
+    })
   }
 
   async noProcessLeft(): Promise<void> {
