@@ -1,4 +1,4 @@
-import { type Observable, of, retry, throwError } from 'rxjs'
+import { type Observable, of, retry, tap, throwError } from 'rxjs'
 import { type Connection, type KeyReport, RpcError } from 'serfx'
 import { type Agent, agentKinds, stopAll } from '../support/agents/agents'
 import { refusalOf } from '../support/observe/failure'
@@ -28,15 +28,24 @@ describe.each(agentKinds)('the keyring, on $kind', ({ kind, start, startCluster 
 
   const done: KeyReport = { keys: {}, messages: {}, numErr: 0, numNodes: 2, numResp: 2 }
   /**
-   * Sends a command again as long as a node has not answered: on a busy machine, an answer can be lost or miss
-   * the agent's timeout.
+   * On a busy machine, a node's answer can be lost or late, and its agent then waits until the deadline of 1.6 s. Only
+   * after such a wait is a command sent again. Source: serf/keymanager.go, `streamKeyResp`.
    */
-  const fromAll = retry<KeyReport>({
-    delay: (error: unknown) => {
+  const fromAll = (command$: Observable<KeyReport>): Observable<KeyReport> => {
+    let sentAt = 0
+    const wasTooSlow = (error: unknown): boolean => {
       const report = error instanceof RpcError ? (error.body as KeyReport) : undefined
-      return report && report.numResp < report.numNodes ? of('again') : throwError(() => error)
-    },
-  })
+      const isIncomplete = report !== undefined && report.numResp < report.numNodes
+      return kind === 'serf agent' && isIncomplete && performance.now() - sentAt > 1_500
+    }
+    return command$.pipe(
+      tap({ subscribe: () => (sentAt = performance.now()) }),
+      retry({
+        count: 5,
+        delay: (error: unknown) => (wasTooSlow(error) ? of('again') : throwError(() => error)),
+      }),
+    )
+  }
   const listed = async () => (await valueOf(connection.listKeys().pipe(fromAll))).keys
 
   it('exchanges the key of the whole cluster', async () => {

@@ -1,4 +1,4 @@
-import { lastValueFrom } from 'rxjs'
+import { map, type Observable, toArray } from 'rxjs'
 import { type Client, type Connection, createClient, ofQuery, type QueryOptions, respond } from 'serfx'
 import type { SerfAgent } from '../support/agents/serf-agent'
 import { startCluster } from '../support/agents/cluster'
@@ -65,33 +65,54 @@ describe('a node that says nothing', () => {
     expect(progress.at(-1)?.responses.get('b')?.text).toBe('b')
   })
 
-  needs('unix').it('is reported, and waited for no longer than the limit', async () => {
-    // An answer may be late, and c may be found failed. Then all is asked again, once c has recovered.
-    const askWhileFrozen = async () => {
+  /**
+   * Makes a call while c is frozen, and returns its last value. It repeats the call only if the agent's own frames show
+   * that the machine was too slow: a or b has not answered within the call's limit, or c has been found failed.
+   */
+  async function whileFrozen<T>(limit: number, call: () => Observable<T>): Promise<T> {
+    const attempt = async () => {
       await untilAllAreReached()
       await agentOf('c').freeze()
       try {
-        return await Promise.all([
-          valueOf(asker.reachability({ timeout: 1_500 })),
-          lastValueFrom(asker.queryProgress('who', '', { ...relayed, timeout: 1_500 })),
-          names({ until: { share: 0.6 }, timeout: 4_000 }),
-          names({ until: { responses: 2 }, timeout: 4_000 }),
-          names({ until: { quiet: 1_000 }, timeout: 4_000 }),
-        ])
+        const began = performance.now()
+        using frames = observe(
+          asker.frames$.pipe(map(({ body }) => (body as { From?: string } | undefined)?.From)),
+        )
+        const result = (await valuesOf(call())).at(-1) as T
+        const haveBoth = frames.values.includes('a') && frames.values.includes('b')
+        const wasLate = !haveBoth && performance.now() - began > limit - 10 // Timers can fire a little early.
+        const hasFailed = (await valueOf(asker.members())).some(({ status }) => status !== 'alive')
+        return wasLate || hasFailed ? undefined : { result }
       } finally {
         agentOf('c').signal('SIGCONT')
       }
     }
-    const answersInTime = async () => {
-      const results = await askWhileFrozen()
-      const [{ reached }, { missing }, ...lists] = results
-      const haveBoth = [reached, ...lists].every((list) => list.includes('a') && list.includes('b'))
-      return missing.join() === 'c' && haveBoth ? results : undefined
-    }
-    const [reachability, progress, share, responses, quiet] = await until('a and b', answersInTime, 60_000)
-    expect(reachability).toEqual({ reached: ['a', 'b'], silent: ['c'], unexpected: [] })
-    expect(progress).toMatchObject({ asked: ['a', 'b', 'c'], missing: ['c'], done: true })
-    for (const answered of [share, responses, quiet]) expect(answered).toEqual(['a', 'b'])
+    return (await until('a and b answer in time', attempt, 60_000)).result
+  }
+
+  needs('unix').describe('while it is frozen,', () => {
+    it('is silent for reachability', async () => {
+      const reachability = await whileFrozen(1_500, () => asker.reachability({ timeout: 1_500 }))
+      expect(reachability).toEqual({ reached: ['a', 'b'], silent: ['c'], unexpected: [] })
+    })
+
+    it('is missing for queryProgress', async () => {
+      const progress = await whileFrozen(1_500, () =>
+        asker.queryProgress('who', '', { ...relayed, timeout: 1_500 }),
+      )
+      expect(progress).toMatchObject({ asked: ['a', 'b', 'c'], missing: ['c'], done: true })
+    })
+
+    it.each([
+      [{ share: 0.6 }, LONG],
+      [{ responses: 2 }, LONG],
+      [{ quiet: 1_000 }, 1_000],
+    ])('is not waited for with until: %j', async (until, limit) => {
+      const answers = await whileFrozen(limit, () =>
+        asker.query('who', '', { ...relayed, until }).pipe(toArray()),
+      )
+      expect(answers.map(({ from }) => from).sort()).toEqual(['a', 'b'])
+    })
   })
 
   it('errors everything that is built on a query when the connection is closed', async () => {
