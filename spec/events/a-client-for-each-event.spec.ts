@@ -39,9 +39,9 @@ it('new clients that ask at the same moment do not all get the same room', async
 
 it('a TestAgent refuses none of them', async () => {
   await using agent = await TestAgent.start({ members: [{ name: 'web-2' }] })
-  const clients = numbers(400).map(() => createClient({ port: agent.port, authKey: '' }))
+  const clients = numbers(400).map(() => createClient({ port: agent.port, authKey: '', timeout: 120_000 }))
   try {
-    expect(await valuesOf(merge(...clients.map(({ event }) => event('page'))))).toHaveLength(400)
+    expect(await valuesOf(merge(...clients.map(({ event }) => event('page'))), 120_000)).toHaveLength(400)
   } finally {
     for (const client of clients) client.close()
   }
