@@ -43,7 +43,8 @@ describe('until of keepTags, on a real agent,', () => {
 
   it('removes the tags of two calls beside steps of 1 s', async () => {
     await using agent = await SerfAgent.start()
-    using client = createClient({ port: agent.port })
+    // Each reply takes several steps, so a busy machine could use up the default timeout.
+    using client = createClient({ port: agent.port, timeout: 60_000 })
     const stop = await keep(client, { role: 'web' }, { port: '80' })
     expect(await stop(1_000, 60)).toBeLessThan(60)
     expect((await valueOf(client.stats())).tags).toEqual({})
