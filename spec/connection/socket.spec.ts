@@ -26,13 +26,13 @@ describe('a TCP socket', () => {
   afterEach(() => agent.stop())
   const options = () => ({ host: agent.host, port: agent.port, authKey: '' })
 
-  it('has TCP_NODELAY and keepalive', async () => {
+  it('has TCP_NODELAY and keepalive, and tries each address for 1.5 s', async () => {
     const noDelay = jest.spyOn(net.Socket.prototype, 'setNoDelay')
     const dialled = jest.spyOn(net, 'createConnection')
     using connection = await valueOf(connect(options()))
     const [given] = dialled.mock.calls[0] ?? []
     expect(given).toMatchObject({ host: agent.host, port: agent.port, noDelay: true, keepAlive: true })
-    expect(given).toHaveProperty('keepAliveInitialDelay', expect.any(Number))
+    expect(given).toMatchObject({ keepAliveInitialDelay: 5_000, autoSelectFamilyAttemptTimeout: 1_500 })
     expect(noDelay).not.toHaveBeenCalledWith(false)
     expect(connection.closed).toBe(false)
     jest.restoreAllMocks()

@@ -62,11 +62,15 @@ it.each([40, 60, 100])('nor is one that sends them in lumps of %i', async (size)
   }
 })
 
-it('a worker that has been idle since its last batch counts the others as soon as a new one does', async () => {
+it.each([
+  [21, 'as soon as', 0],
+  [15, 'later than', -1],
+])('a worker that has been idle for %i s counts the others %s a new one', async (seconds, _, sign) => {
   const [fresh, idle] = [withFullQueue(), withFullQueue()]
   await idle.refusedIn(20)
-  await idle.clock.step(60_000)
-  expect(await idle.refusedIn(50, { others: 15 })).toBe(await fresh.refusedIn(50, { others: 15 }))
+  await idle.clock.step(seconds * 1_000)
+  const more = (await idle.refusedIn(50, { others: 15 })) - (await fresh.refusedIn(50, { others: 15 }))
+  expect(Math.sign(more)).toBe(sign)
 })
 
 it('three senders of lumps are not refused if they keep to the limit together', async () => {

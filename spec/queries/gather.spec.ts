@@ -130,6 +130,17 @@ describe('gather', () => {
     expect(queries()).toHaveLength(4)
   })
 
+  it('puts 12 names of 63 bytes into one query', async () => {
+    const filterNodes = Array.from({ length: 13 }, (_, index) => String(index).padStart(63, 'n'))
+    const { agent, client, clock } = virtualCluster(filterNodes)
+    using gathering = observe(client.gather('load', '', { filterNodes }))
+    await clock.pass(0)
+    const sizes = agent
+      .asked('query')
+      .map(({ body }) => (body as { FilterNodes: string[] }).FilterNodes.length)
+    expect([sizes, gathering.error]).toEqual([[12, 1], undefined])
+  })
+
   it('asks once by default, and sends nothing if nobody can be asked', async () => {
     await using setUp = await fleet(2)
     const { agent, client, queries } = setUp
@@ -230,7 +241,8 @@ describe('gather', () => {
 
   it('refuses wrong options at the call', () => {
     const { client } = virtualClient()
-    expect(() => client.gather('load', '', { retries: -1 })).toThrow(RangeError)
+    for (const retries of [-1, 101]) expect(() => client.gather('load', '', { retries })).toThrow(RangeError)
+    expect(() => client.gather('load', '', { retries: 100 })).not.toThrow()
     for (const options of [{ until: 'everyone' }, { parse: 'json' }, { filterNodes: 'web-1' }])
       expect(() => client.gather('load', '', options as never)).toThrow(TypeError)
   })

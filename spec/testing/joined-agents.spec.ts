@@ -163,6 +163,16 @@ describe('test agents', () => {
     expect(seen).toEqual(['by spare'])
   })
 
+  it('replay the latest 512 events', async () => {
+    const seen: string[] = []
+    const sent = Array.from({ length: 600 }, (_, index) => `v${index}`)
+    for (const version of sent) web.userEvent('deploy', version)
+    spare.onUserEvent('deploy', ({ text }) => void seen.push(text))
+    using connection = await opened(spare)
+    await valueOf(connection.join(web.gossip, { replay: true }))
+    expect(seen).toEqual(sent.slice(-512))
+  })
+
   it('keep a failed one alive that the test has brought back, also when they restart', async () => {
     await seed.stop()
     web.fail('seed')
