@@ -101,6 +101,13 @@ describe('until of keepTags, in a busy process,', () => {
     expect(kept.completed).toBe(true)
   })
 
+  it('gives the other programs a second to answer', async () => {
+    const { agent, clock, stop } = await keeping()
+    stop()
+    await clock.pass(0)
+    expect(agent.asked('query')).toMatchObject([{ body: { Name: 'keep-tags', Timeout: 1e9 } }])
+  })
+
   it('does not give up if its query has ended during a block', async () => {
     const { clock, removed, endQuery, stop } = await keeping()
     stop()

@@ -263,6 +263,8 @@ it('a monitor gets at most 512 lines of the past, and then each new line', async
   agent.log('agent: whisper', 'debug')
   using connection = await opened(agent)
   using monitor = await listening(connection, connection.monitor('warn'))
+  // The last 512 lines include some of a lower level: the whisper, and the one about this connection.
+  expect(monitor.values.length).toBeGreaterThanOrEqual(510)
   expect(monitor.values.length).toBeLessThanOrEqual(512)
   expect(monitor.values.at(-1)).toMatch(/^\d{4}(\/\d\d){2} (\d\d:){2}\d\d \[WARN\] agent: line 1999$/)
   agent.log('agent: more', 'err')
