@@ -117,7 +117,7 @@ describe('a script ends by itself', () => {
       client.stream().subscribe({ complete: () => console.log('completed') })
       await firstValueFrom(client.stats())
       process.kill(${doomed.pid}, 'SIGKILL')
-      setTimeout(() => client.close(), 1_000).unref()
+      setTimeout(() => (client.close(), ${WATCH_EXIT}), 1_000).unref()
       return 'waiting'`
     const done = ends(body, doomed.port, { stays: true })
     await doomed.exited()
