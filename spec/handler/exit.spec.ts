@@ -34,9 +34,11 @@ it.each(['members', 'event', 'tags', 'membership', 'reachability'])(
   },
 )
 
-it("these specs notice a script's own timer", async () => {
-  expect(await outcomeOf(query('timer'))).toMatchObject({
-    status: 1,
-    stderr: expect.stringContaining('Timeout'),
-  })
+it.each([
+  ['its own timer', 'timer', 'Timeout'],
+  ['a Connection that is not closed', 'open-connection', 'a connection'],
+])('these specs notice if a script stays because of %s', async (_, name, reason) => {
+  await using agent = await SerfAgent.start()
+  const env = { ...query(name), SERF_RPC_ADDR: `${agent.host}:${agent.port}` }
+  expect(await outcomeOf(env)).toMatchObject({ status: 1, stderr: expect.stringContaining(reason) })
 })
