@@ -44,6 +44,14 @@ describe('the members of a TestAgent', () => {
     ])
   })
 
+  it('keep a field, or get its default, if it is undefined', () => {
+    const unset = { addr: undefined, port: undefined, status: undefined, tags: undefined }
+    agent.join({ name: 'db', ...unset })
+    agent.join({ name: undefined, ...unset })
+    expect(agent.members[1]).toMatchObject({ name: 'db', addr: '198.18.0.1', port: 7946 })
+    expect(agent.members.at(-1)).toMatchObject({ name: expect.stringMatching(/^node-\d+$/), tags: {} })
+  })
+
   it('get a default name that no other member has', async () => {
     await using other = await TestAgent.start({ name: 'node-1', members: [{}, { name: 'node-3' }, {}] })
     other.join({})
