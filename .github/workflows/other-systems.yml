@@ -39,4 +39,5 @@ jobs:
       - run: serf version
       - run: npm ci
       - run: npm run demo
-      - run: npm run test:all
+      - run: npm test
+      - run: npm run test:rest

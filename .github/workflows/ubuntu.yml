@@ -30,7 +30,8 @@ jobs:
         with:
           node-version: 26
       - run: npm ci && npm run demo
-      - run: npm ci && npm run test:all
+      - run: npm ci && npm test
+      - run: npm run test:rest
       # Without the other programs, the demo would simulate its agents, and the tests would skip specs.
       - name: Check that only Chromium is missing
         run: |
