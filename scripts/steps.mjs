@@ -1,4 +1,4 @@
-// Runs the steps of `npm test`, and stops them at Ctrl-C and SIGTERM.
+// Runs the steps of `npm test`, `test:rest` and `test:all`, and stops them at Ctrl-C and SIGTERM.
 import { spawnSync } from 'node:child_process'
 import { constants } from 'node:os'
 import { spawn } from 'cross-spawn'

@@ -19,7 +19,7 @@ const program = (...steps: string[][]) => [
 ]
 const print = (word: string) => ['node', 'tool.cjs', 'fill', '1', word]
 
-describe('the steps of npm test', () => {
+describe('the steps of the test commands', () => {
   it.each([
     ['succeeds', print('second'), 0, ['xfirst', 'xsecond', 'xlast']],
     ['fails', ['node', 'tool.cjs', 'fail', '3'], 1, ['xfirst']],

@@ -6,7 +6,7 @@ import { runFolder } from '../support/run/run-folder'
 
 const { it, describe } = needs('unix')
 
-/** Stands in for Go, which `npm test` must not need. Its latest Serf is 0.11.0, and it has no 0.99.0. */
+/** Stands in for Go, which no spec may need. Its latest Serf is 0.11.0, and it has no 0.99.0. */
 const GO = `case "$1 $2" in
   'install '*@v0.99.0) echo 'go: 404 Not Found' >&2; exit 1 ;;
   'install '*) printf '#!/bin/sh\\necho %s' "\${2#*@}" >"$GOBIN/serf"; chmod +x "$GOBIN/serf" ;;

@@ -5,8 +5,8 @@ import { TestEnvironment } from 'jest-environment-node'
 const MISSING = (process.env['MISSING_PROGRAMS'] ?? '').split(' ').filter(Boolean)
 
 /**
- * For `npm test` on a machine without Serf or another program: a spec that could not start it counts as skipped. A spec
- * that is run by itself fails instead, and says what is missing.
+ * For `npm test`, `test:rest` and `test:all` on a machine without Serf or another program: a spec that could not start
+ * it counts as skipped. A spec that is run by itself fails instead, and says what is missing.
  */
 export default class WithoutPrograms extends TestEnvironment {
   handleTestEvent = skipIfMissing()
