@@ -85,6 +85,9 @@ test.each([
     pack({ Members: [{ Name: 'a'.repeat(5_000) }] }),
     'raise the option maxFrameBytes',
   ],
+  // Nothing follows these two headers, so the command would otherwise wait for its timeout.
+  ['a list that claims 4,097 entries', Buffer.from('dc1001', 'hex'), 'raise the option maxFrameBytes'],
+  ['a map that claims 4 billion entries', Buffer.from('dfffffffff', 'hex'), 'raise the option maxFrameBytes'],
   ['100,000 levels', Buffer.alloc(100_000, 0x91), 'raise the option maxFrameBytes'],
   ['an extension', Buffer.from('81d40000', 'hex'), 'extension'],
 ])('%s: the connection is given up, and the error says why', async (_name, bytes, reason) => {

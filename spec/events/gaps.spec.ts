@@ -50,6 +50,21 @@ describe('gaps$ after a reconnect', () => {
     client.close()
   })
 
+  it('emits nothing for a later stream that opens a new connection after an idle time', async () => {
+    const { client, agent, clock, gaps, status } = virtualClient()
+    const first = observe(client.stream('user'))
+    await settle()
+    agent.drop()
+    await clock.pass(1_000)
+    first.unsubscribe()
+    await clock.pass(60_000)
+    expect([status.values.at(-1), gaps.values.length]).toEqual(['idle', 1])
+
+    observe(client.stream('user'))
+    await clock.pass(1_000)
+    expect([status.values.at(-1), gaps.values.length]).toEqual(['ready', 1])
+  })
+
   /** Reconnects a client that follows the stream of `filter$`, and holds back the reply that proves its acceptance. */
   async function reconnecting() {
     const setUp = virtualClient()

@@ -118,6 +118,20 @@ it('a membership that a drain refuses reads no members, although the scripts are
   expect([late.values, late.error, agent.asked('members').length]).toMatchObject([[], { code: 'CLOSED' }, 1])
 })
 
+it('a stream that has failed causes no warning when the client connects later', async () => {
+  using warnings = recordWarnings()
+  const { agent, client, clock } = beside('user:failed')
+  agent.refusing = true
+  const stream = observe(client.stream('user'))
+  await clock.pass(1_000)
+  expect(stream.error).toMatchObject({ code: 'ECONNREFUSED' })
+
+  agent.refusing = false
+  observe(client.members())
+  await clock.pass(1_000)
+  expect([warnings.messages, agent.commands]).toEqual([[], ['handshake', 'members']])
+})
+
 it('the check lasts until the last subscriber has left', async () => {
   using warnings = recordWarnings()
   const { agent, client, clock } = beside('user:late')
