@@ -4,7 +4,7 @@ const { default: Sequencer } = require('@jest/test-sequencer')
 const FIRST = [
   /\/spec\/hosts\//,
   /\/spec\/(dashboard\/(page|agents|connection)|random\/promises|package\/types)\.spec/,
-  /\/(busy-process|busy-shutdown|blocked-agent|after-the-deadline|one-rule-for-selecting)\.spec/,
+  /\/(busy-process|busy-shutdown|blocked-agent|finished-work|after-the-deadline|one-rule-for-selecting)\.spec/,
 ]
 
 const rankOf = ({ path }) => [...FIRST, /./].findIndex((pattern) => pattern.test(path.replaceAll('\\', '/')))
