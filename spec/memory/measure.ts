@@ -1,5 +1,5 @@
 /**
- * `measure WORKLOAD` repeats a workload, and prints as JSON what has grown with the rounds. It needs its own process,
+ * `measure PLAN` repeats workloads, and prints what has grown with the rounds. Both are JSON. It needs its own process,
  * because the objects of jest and of a `TestAgent` would count too.
  */
 import assert from 'node:assert/strict'
@@ -24,23 +24,31 @@ function grownSince(before: Census, after: Census): Census {
   return Object.fromEntries(changes.filter(([, change]) => change >= LEAK))
 }
 
-async function measure(title = ''): Promise<Census> {
-  const world = new World()
-  const rounds = (WORKLOADS[title] ?? assert.fail(`there is no workload "${title}"`))(world)
-  await rounds(namesFor('warm-up', WARM_UP))
-  await world.pass(SECONDS_TO_FORGET)
-  const before = await takeCensus()
+/** The name of each workload, with the address of an agent that only this workload uses. */
+export type Plan = [workload: string, address: World['address']][]
 
-  await rounds(namesFor('round', ROUNDS))
+async function measure(plan: Plan): Promise<Census> {
+  const runs = plan.map(([name, address]) => {
+    const world = new World(address)
+    const workload = WORKLOADS[name] ?? assert.fail(`there is no workload "${name}"`)
+    return { world, rounds: workload(world) }
+  })
+  async function countObjects(): Promise<Census> {
+    for (const { world } of runs) await world.pass(SECONDS_TO_FORGET)
+    return takeCensus()
+  }
+
+  for (const { rounds } of runs) await rounds(namesFor('warm-up', WARM_UP))
+  const before = await countObjects()
+  for (const { rounds } of runs) await rounds(namesFor('round', ROUNDS))
   for (let attempt = 1; ; attempt++) {
-    await world.pass(SECONDS_TO_FORGET)
-    const grown = grownSince(before, await takeCensus())
+    const grown = grownSince(before, await countObjects())
     if (Object.keys(grown).length === 0 || attempt === ATTEMPTS) return grown
   }
 }
 
 // This also keeps the process alive, which the client's sockets and the timers of a manual clock do not.
-setTimeout(() => assert.fail('the workload has not ended within 150 s'), 150_000)
-void measure(process.argv[2]).then((grown) =>
+setTimeout(() => assert.fail('the workloads have not ended within 150 s'), 150_000)
+void measure(JSON.parse(process.argv[2] ?? '') as Plan).then((grown) =>
   process.stdout.write(JSON.stringify(grown), () => process.exit()),
 )

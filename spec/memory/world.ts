@@ -5,20 +5,21 @@ import { valueOf } from '../support/observe/values'
 import { ManualClock } from '../support/time/manual-clock'
 
 /**
- * A client with default settings and real sockets, for the agent in `SERF_RPC_ADDR`. Its clock stands still until a
- * workload advances it, so nothing times out by chance.
+ * A client with default settings and real sockets. Its clock stands still until a workload advances it, so nothing
+ * times out by chance.
  */
 export class World {
   readonly clock = new ManualClock()
-  readonly client = this.newClient()
-  /** While this is set, each attempt to connect fails. */
+  readonly client: Client
+  /** While this is set, each attempt of this process to connect fails. */
   isRefusing = false
   readonly #sockets = new Set<Socket>()
 
-  constructor() {
+  constructor(readonly address: { host: string; port: number }) {
+    this.client = this.newClient()
     subscribe('net.client.socket', (message) => {
       const { socket } = message as { socket: Socket }
-      this.#sockets.add(socket)
+      socket.once('connect', () => socket.remotePort === address.port && this.#sockets.add(socket))
       socket.once('close', () => this.#sockets.delete(socket))
       const refuse = () => socket.destroy(Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }))
       if (this.isRefusing) process.nextTick(refuse)
@@ -27,7 +28,7 @@ export class World {
 
   /** It reconnects without a pause, at the next step of the clock. */
   newClient(): Client {
-    return new Client({}, { clock: this.clock, random: () => 0 })
+    return new Client(this.address, { clock: this.clock, random: () => 0 })
   }
 
   /** Ends the connections, and waits until the client has tried in vain to reconnect. */
@@ -63,14 +64,14 @@ export class World {
   }
 
   /**
-   * The command keeps the clock from running ahead of the agent. It also keeps the connection open, whose end could
-   * free what has leaked.
+   * Each step ends with a command, so that the clock cannot run ahead of the agent. That also keeps the connection
+   * open. If it were closed, some leaks would go with it.
    */
   async #step(ms: number): Promise<void> {
     const end = this.clock.now() + ms
     // A timer that fires late would look like a blocked process.
     while (this.clock.now() < end)
       await this.clock.step(Math.min(end - this.clock.now(), this.clock.due()[0] ?? Infinity))
-    if (!this.isRefusing) await valueOf(this.client.getCoordinate('nobody'))
+    await valueOf(this.client.getCoordinate('nobody'))
   }
 }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { firstValueFrom, merge, type Observable } from 'rxjs'
 import { type Client, connect, respond } from 'serfx'
 import { LONG_TIMEOUT } from '../../support/observe/long-timeout'
@@ -25,8 +26,16 @@ export const CONNECTIONS = {
       client.members().subscribe().unsubscribe() // given up while it waits for a connection
       await world.reconnect()
       await resumed
+      await world.pass(1) // `membership` reads the list again.
     })
   },
+
+  'connections that it has closed for lack of use': ({ client, clock }) =>
+    oneByOne(async () => {
+      await valueOf(client.stats())
+      await clock.step(60_000)
+      assert.equal(await firstValueFrom(client.status$), 'idle')
+    }),
 
   'other clients that were closed': (world) =>
     oneByOne(async (name) => {
@@ -41,6 +50,6 @@ export const CONNECTIONS = {
         if (ending === 'close') client.close()
         else await valueOf(client.drain({ timeout: 3_600_000 }))
       }
-      await valueOf(connect({}, ({ members }) => members()))
+      await valueOf(connect(world.address, ({ members }) => members()))
     }),
 } satisfies Record<string, Workload>

@@ -6,11 +6,13 @@ import { QUERIES } from './queries'
 import { STREAMS } from './streams'
 import { TAGS } from './tags'
 
-/** The workloads that must leave nothing behind, by the end of their spec's title. */
-export const FINISHED_WORK = { ...COMMANDS, ...QUERIES, ...STREAMS, ...MEMBERS, ...TAGS, ...CONNECTIONS }
-
 export const WORKLOADS: Record<string, Workload> = {
-  ...FINISHED_WORK,
+  ...COMMANDS,
+  ...QUERIES,
+  ...STREAMS,
+  ...MEMBERS,
+  ...TAGS,
+  ...CONNECTIONS,
   'a program that leaks': ({ client }) => {
     const seen = new Set<string>()
     return oneByOne((name) => {

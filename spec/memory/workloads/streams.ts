@@ -1,7 +1,10 @@
-import { firstValueFrom, merge } from 'rxjs'
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
+import { first, firstValueFrom, merge, share } from 'rxjs'
 import { failureOf } from '../../support/observe/failure'
 import { valueOf } from '../../support/observe/values'
 import { oneByOne, type Workload } from '../workload'
+
+const TRACES = 'tracing:serfx:command:asyncEnd'
 
 export const STREAMS = {
   'the subscribers and events of a stream that goes on': ({ client }) => {
@@ -20,14 +23,37 @@ export const STREAMS = {
       streams.unsubscribe()
     }),
 
+  // A client remembers the latest 512 lines, so the warm-up must cause more.
+  'the older lines of a monitor that goes on': ({ client }) => {
+    const lines$ = client.monitor().pipe(share())
+    lines$.subscribe()
+    return async (names) => {
+      for (let count = 0; count < 520; count++) {
+        const name = `${names[0]}-${count}`
+        const logged$ = lines$.pipe(first((line) => line.endsWith(name)))
+        await Promise.all([valueOf(logged$), valueOf(client.event(name))])
+      }
+    }
+  },
+
+  'traced commands and streams': ({ client }) =>
+    oneByOne(async (name) => {
+      const listener = () => undefined
+      subscribe(TRACES, listener)
+      await Promise.all([firstValueFrom(client.stream('user')), valueOf(client.event(name))])
+      await failureOf(client.event(name.padEnd(2_000)))
+      unsubscribe(TRACES, listener)
+    }),
+
   'streams that have failed': (world) => {
-    const { client, clock } = world
-    world.isRefusing = true
+    const client = world.newClient() // Its streams fail, because it has never been connected.
     return oneByOne(async (name) => {
+      world.isRefusing = true
       const endless = [client.stream(`user:${name}`), client.membership(), client.keepTags({ name })]
       const failures = Promise.all(endless.map((each$) => failureOf(each$)))
-      await clock.step(0)
+      await world.clock.step(0)
       await failures
+      world.isRefusing = false
     })
   },
 } satisfies Record<string, Workload>

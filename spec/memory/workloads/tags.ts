@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import { firstValueFrom, share, Subject } from 'rxjs'
 import { valueOf, valuesOf } from '../../support/observe/values'
 import { oneByOne, together, type Workload } from '../workload'
@@ -20,12 +21,16 @@ export const TAGS = {
   'a keepTags that was unsubscribed': ({ client }) =>
     oneByOne((name) => firstValueFrom(client.keepTags({ round: name }))),
 
-  // Each one waits a second for other programs, so the rounds run together.
-  'a keepTags that has removed its tags': ({ client }) =>
-    together((name) => {
+  'a keepTags that has removed its tags': ({ client }) => {
+    client.keepTags({ role: 'web' }).subscribe() // This one gets the questions for other programs.
+    // Each round waits a second for other programs, so they run together.
+    return together(async (name) => {
+      const tag = name.slice(-5) // All tags must fit into 512 bytes.
       const until = new Subject<void>()
-      const kept$ = client.keepTags({ round: name }, { until }).pipe(share())
+      const kept$ = client.keepTags({ [tag]: '1' }, { until }).pipe(share())
       kept$.subscribe(() => until.next())
-      return valuesOf(kept$)
-    }),
+      await valuesOf(kept$)
+      assert.equal((await valueOf(client.self())).tags[tag], undefined)
+    })
+  },
 } satisfies Record<string, Workload>
