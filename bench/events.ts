@@ -17,7 +17,7 @@ const flow = (perSecond: number, bytes: number, gap = '1'): string => `
     await sleep(Math.max(0, (due += (${gap} * 1_000) / ${perSecond}) - performance.now()))
     void send(client, ${bytes})
   }`
-/** Adds queries to a body. Their payload is the largest that docs/delivery.md counts as 1 kB. */
+/** Sends queries while `body` runs. Their payload is the largest that docs/delivery.md counts as 1 kB. */
 const besideQueries = (perSecond: number, body: string): string => `
   const asking = setInterval(() => client.query('q', 'x'.repeat(200)).subscribe(), 1_000 / ${perSecond})
   ${body}
