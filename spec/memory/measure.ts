@@ -1,6 +1,6 @@
 /**
- * `measure PLAN` repeats workloads, and prints what has grown with the rounds. Both are JSON. It needs its own process,
- * because the objects of jest and of a `TestAgent` would count too.
+ * A program that repeats the workloads of a {@link Plan}, which it takes as JSON, and prints the counts that have
+ * grown. It needs its own process, because the objects of jest and of a `TestAgent` would count too.
  */
 import assert from 'node:assert/strict'
 import { type Census, takeCensus } from './census'
