@@ -128,6 +128,14 @@ describe('test agents', () => {
     expect(statusAt(web, 'seed')).toBe('alive')
   })
 
+  it('only mark one as failed with `fail`, and it keeps running', async () => {
+    using connection = await opened(seed)
+    web.fail('seed')
+    jest.advanceTimersByTime(5_000)
+    expect(statusAt(web, 'seed')).toBe('failed')
+    expect(await valueOf(connection.stats())).toMatchObject({ agent: { name: 'seed' } })
+  })
+
   it('do not add up two short outages', async () => {
     await seed.restart()
     jest.advanceTimersByTime(800)
