@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { type Census, takeCensus } from './census'
-import { WORKLOADS } from './workloads'
+import { workloadNamed } from './workloads'
 import { World } from './world'
 
 /** Node and the client create some objects at their first use. */
@@ -30,8 +30,7 @@ export type Plan = [workload: string, address: World['address']][]
 async function measure(plan: Plan): Promise<Census> {
   const runs = plan.map(([name, address]) => {
     const world = new World(address)
-    const workload = WORKLOADS[name] ?? assert.fail(`there is no workload "${name}"`)
-    return { world, rounds: workload(world) }
+    return { world, rounds: workloadNamed(name)(world) }
   })
   async function countObjects(): Promise<Census> {
     for (const { world } of runs) await world.pass(SECONDS_TO_FORGET)

@@ -3,7 +3,7 @@ import { promisify } from 'node:util'
 import { first, firstValueFrom } from 'rxjs'
 import { filterMembers, memberChanges } from 'serfx'
 import { valueOf } from '../../support/observe/values'
-import { oneByOne, type Workload } from '../workload'
+import { oneByOne, withAgent, type Workload } from '../workload'
 
 export const MEMBERS = {
   'the subscribers and earlier lists of membership': (world) => {
@@ -25,8 +25,7 @@ export const MEMBERS = {
     })
   },
 
-  // The spec's TestAgent adds and reaps a member at these events.
-  'members that have been reaped': (world) => {
+  'members that have been reaped': withAgent('reaping', (world) => {
     const { client } = world
     const lookup = promisify(client.lookup)
     client
@@ -43,5 +42,5 @@ export const MEMBERS = {
       await lookup(`${name}.node.serf`)
       await change('reap', name)
     })
-  },
+  }),
 } satisfies Record<string, Workload>
