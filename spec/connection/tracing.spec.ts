@@ -17,19 +17,20 @@ const withoutStats = (told: string[]) => told.filter((line) => !line.includes('s
 const record = { Event: 'user', Name: 'n', LTime: 1, Payload: Buffer.from('secret'), Coalesce: true }
 
 /**
- * What is published while it is in scope: the name of each message, with a copy of its context and the context itself.
+ * Records these events while it is in scope: a line for each, with the command and its outcome, and their contexts.
  */
-function listen() {
+function listen(events = ['start', 'error', 'asyncEnd']) {
   const told: string[] = []
   const contexts = new Set<CommandTrace>()
   const tell = (name: string) => (context: CommandTrace) => {
+    if (!events.includes(name)) return
     contexts.add(context)
     told.push(`${name} ${context.command}${context.outcome === undefined ? '' : ` ${context.outcome}`}`)
   }
   const handlers = {
     start: tell('start'),
-    end: () => undefined,
-    asyncStart: () => undefined,
+    end: tell('end'),
+    asyncStart: tell('asyncStart'),
     asyncEnd: tell('asyncEnd'),
     error: tell('error'),
   }
@@ -69,6 +70,21 @@ describe.each(['Connection', 'Client'])('serfx:command of a %s', (kind) => {
     expect([...trace.contexts]).toEqual(
       Array(2).fill({ command: 'members', address, values: 1, outcome: 'completed' }),
     )
+    commander.close()
+  })
+
+  it.each([
+    ['succeeds', {}, ['asyncStart event completed', 'asyncEnd event completed']],
+    ['fails', { error: 'no' }, ['error event errored', 'asyncStart event errored', 'asyncEnd event errored']],
+  ])("publishes Node's events in Node's order for a command that %s", async (_, reply, afterReply) => {
+    using trace = listen(['start', 'end', 'error', 'asyncStart', 'asyncEnd'])
+    const { commander, agent } = setUp()
+    agent.answers.set('event', () => reply)
+    observe(commander.event('x'))
+    const atOnce = trace.told.splice(0)
+    await settle()
+    expect([atOnce, trace.told]).toEqual([['start event', 'end event'], afterReply])
+    expect(trace.contexts.size).toBe(1)
     commander.close()
   })
 
