@@ -17,9 +17,9 @@ const flow = (perSecond: number, bytes: number, gap = '1'): string => `
     await sleep(Math.max(0, (due += (${gap} * 1_000) / ${perSecond}) - performance.now()))
     void send(client, ${bytes})
   }`
-/** Sends queries while `body` runs. Their payload is the largest that docs/delivery.md counts as 1 kB. */
-const besideQueries = (perSecond: number, body: string): string => `
-  const asking = setInterval(() => client.query('q', 'x'.repeat(200)).subscribe(), 1_000 / ${perSecond})
+/** Sends queries while `body` runs. docs/delivery.md counts 1 kB for every 200 of their `bytes`. */
+const besideQueries = (perSecond: number, bytes: number, body: string): string => `
+  const asking = setInterval(() => client.query('q', 'x'.repeat(${bytes})).subscribe(), 1_000 / ${perSecond})
   ${body}
   clearInterval(asking)`
 const unchecked = (body: string): string => `
@@ -44,8 +44,9 @@ const SENDERS: Record<string, string | string[]> = {
   '20 × 200 bytes a second': flow(20, 200),
   '50 × 50 bytes a second': flow(50, 50),
   '30 × 50 bytes a second, with random pauses': flow(30, 50, '-Math.log(1 - Math.random())'),
-  '30 × 55 bytes a second, beside 2 queries': besideQueries(2, flow(30, 55)),
-  '50 × 50 bytes a second, beside 20 queries': besideQueries(20, flow(50, 50)),
+  '30 × 55 bytes a second, beside queries: 2 × 200 bytes': besideQueries(2, 200, flow(30, 55)),
+  '10 × 55 bytes a second, beside queries: 1 × 800 bytes': besideQueries(1, 800, flow(10, 55)),
+  '50 × 50 bytes a second, beside queries: 20 × 200 bytes': besideQueries(20, 200, flow(50, 50)),
   '14 × 450 bytes a second': flow(14, 450),
   '24 × 450 bytes a second': flow(24, 450),
   '100 × 10 bytes a second': flow(100, 10),
