@@ -348,6 +348,14 @@ it('the programs that show events and progress only deploy if the reader types t
   ])
 })
 
+it('the program for progress does not count the answer of a node that was not asked', async () => {
+  await using agent = await TestAgent.start({ name: 'web-1', members: [{ name: 'silent' }] })
+  agent.onQuery('load', ({ node }) => (node === 'silent' ? undefined : '0.1'))
+  agent.requests$.subscribe(({ command }) => command === 'query' && agent.join({ name: 'new' }))
+  const { stdout } = await start(agent, '--input-type=module', '--eval', fromManual('progress.mjs')).ended
+  expect(stdout).toMatch(/^0 of 2\n(1 of 2\n)+no answer from silent\n$/)
+})
+
 it('ask-load.mjs and single-query.mjs print the answer of answer-load.mjs', async () => {
   await using agent = await SerfAgent.start({ name: 'web-1' })
   await using answering = start(agent, save('answer-load.mjs'))
