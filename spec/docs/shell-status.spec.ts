@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs'
+import { runInNewContext } from 'node:vm'
 import type { AsyncJobOptions } from 'serfx/jobs'
 import { fromPage } from '../support/hosts/manual'
 import { ended, JobFolder, startAndWait } from '../support/run/job-folder'
@@ -17,7 +18,12 @@ const PIPE = /goes on if `dump` fails in `[^`]+` or `([^`]+)`/
 
 /** A script in which `dump` fails, and whose last step makes the file `went-on`. */
 const script = (...lines: string[]) => ['dump() { return 3; }', ...lines, 'touch went-on'].join('\n')
-const withPipefail = (line: string) => ['bash', '-c', script('set -eo pipefail', line)] as const
+
+/** The page's `command` for `pipefail`, with such a script in place of its dots. */
+function withPipefail(line: string): string[] {
+  const command = runInNewContext(example(/`command: (\[[^`]+)`/)) as string[]
+  return command.map((word) => (word === '…' ? script('set -e', line) : word))
+}
 
 async function outcomeOf(command: AsyncJobOptions['command']) {
   const job = folder.job({ command, cwd: folder.path })
