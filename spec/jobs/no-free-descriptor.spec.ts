@@ -126,3 +126,9 @@ needs('linux').it.each(['EMFILE', 'ENFILE'])(
     expect(withUnreadable(files, 'ENOENT', () => job.state().status)).toBe('lost')
   },
 )
+
+needs('linux').it('kill ends a job although /proc gives EMFILE for another process', async () => {
+  const job = await runningJob()
+  expect(withUnreadable([`/proc/${process.pid}/stat`], 'EMFILE', () => job.kill())).toBe('success')
+  expect(await ended(job)).toMatchObject({ signal: 'SIGKILL' })
+})
