@@ -20,6 +20,7 @@ describe('gather', () => {
     agent.answers$ = of(response('back'), response('web'))
     const { values, missing, notAlive } = await valueOf(agent.gather('load'))
     expect([[...values.keys()], missing, notAlive]).toEqual([['back', 'web'], [], ['down', 'later']])
+    expect(Object.isFrozen(notAlive)).toBe(true)
   })
 
   it('does so too if parse refuses the answer', async () => {
