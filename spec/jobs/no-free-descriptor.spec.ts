@@ -38,6 +38,16 @@ function withUnreadable<T>(files: string[], code: string, call: () => T): T {
   }
 }
 
+async function killAndReap(job: AsyncJob): Promise<void> {
+  job.kill()
+  await ended(job)
+  expect(job.reap()).toBe('success')
+}
+
+/** Stops the reads of `watch`. A spec can still wait for a real job. */
+const useFakeInterval = () =>
+  jest.useFakeTimers({ doNotFake: ['setTimeout', 'Date', 'performance', 'hrtime'] })
+
 const withoutState = <T>(code: string, call: () => T) => withUnreadable([folder.at('state.json')], code, call)
 const failFor = (ms: number, code = 'EMFILE') => withoutState(code, () => jest.advanceTimersByTime(ms))
 const statusesOf = ({ values }: Recording<{ status: string }>) => values.map(({ status }) => status)
@@ -63,7 +73,7 @@ it('watch outlasts a real lack of descriptors, during which state says lost and 
 
 it.each(['EMFILE', 'ENFILE'])('watch goes on after %s, and reports the end of the job', async (code) => {
   const job = await runningJob()
-  jest.useFakeTimers({ doNotFake: ['setTimeout', 'Date'] })
+  useFakeInterval()
   using watched = observe(job.watch())
   failFor(1_000, code)
   job.kill()
@@ -73,6 +83,64 @@ it.each(['EMFILE', 'ENFILE'])('watch goes on after %s, and reports the end of th
     values: [{ status: 'running' }, { status: 'finished', signal: 'SIGKILL' }],
     completed: true,
   })
+})
+
+it.each(['EMFILE', 'ENFILE'])(
+  'watch completes if its first read gets %s, and the job is then reaped',
+  async (code) => {
+    const job = await runningJob()
+    useFakeInterval()
+    using watched = withoutState(code, () => observe(job.watch()))
+    await killAndReap(job)
+    jest.advanceTimersByTime(199)
+    expect([statusesOf(watched), watched.completed]).toEqual([[], false])
+    jest.advanceTimersByTime(1)
+    expect([statusesOf(watched), watched.completed]).toEqual([['absent'], true])
+  },
+)
+
+it('watch completes if a job is started and reaped between two reads that work', async () => {
+  useFakeInterval()
+  using watched = observe(folder.job({ command: 'true' }).watch())
+  const job = await runningJob()
+  failFor(1_000)
+  await killAndReap(job)
+  expect([statusesOf(watched), watched.completed]).toEqual([['absent'], false])
+  jest.advanceTimersByTime(200)
+  expect([statusesOf(watched), watched.completed]).toEqual([['absent'], true])
+})
+
+it('watch emits absent and completes if a running job is reaped while no descriptor is free', async () => {
+  const job = await runningJob()
+  useFakeInterval()
+  using watched = observe(job.watch())
+  failFor(1_000)
+  await killAndReap(job)
+  jest.advanceTimersByTime(200)
+  expect([statusesOf(watched), watched.completed]).toEqual([['running', 'absent'], true])
+})
+
+it('watch waits for a job that has never had a state file, with or without a free descriptor', async () => {
+  useFakeInterval()
+  using watched = withoutState('EMFILE', () => observe(folder.job({ command: 'true' }).watch()))
+  failFor(60_000)
+  jest.advanceTimersByTime(60_000)
+  expect([statusesOf(watched), watched.completed]).toEqual([['absent'], false])
+  await runningJob()
+  failFor(1_000)
+  jest.advanceTimersByTime(200)
+  expect([statusesOf(watched), watched.completed]).toEqual([['absent', 'running'], false])
+})
+
+it('a subscription after the reap waits for the next start, whatever an earlier one has found', async () => {
+  const job = await runningJob()
+  const states$ = job.watch()
+  useFakeInterval()
+  using earlier = withoutState('EMFILE', () => observe(states$))
+  await killAndReap(job)
+  using later = observe(states$)
+  jest.advanceTimersByTime(1_000)
+  expect([earlier.completed, later.completed]).toEqual([true, false])
 })
 
 it('watch gives up after 10 s, because those who wait for it may hold every descriptor', async () => {
