@@ -12,11 +12,17 @@ afterEach(() => folder[Symbol.asyncDispose]())
 it.each([
   '/dev/stdout',
   '/dev/stderr',
+  '/dev/fd/0',
   '/dev/fd/1',
   '/dev/fd/2',
+  '/dev/fd/3',
+  '/dev/fd/63', // bash's >(…)
+  '/dev/fd/200',
   '/proc/self/fd/1',
   '/proc/self/fd/2',
+  '/proc/self/fd/11', // zsh's >(…)
   '/proc/thread-self/fd/1',
+  '/proc/thread-self/fd/63',
   '/dev//stdout',
   '/var/../dev/stderr',
 ])('a log cannot be %s, where the output would be lost', (path) => {
@@ -33,12 +39,17 @@ it('a log cannot be a relative path to /dev/stdout', () => {
   expect(() => folder.job({ command: 'true', stdout: relative('.', '/dev/stdout') })).toThrow('cannot be ../')
 })
 
-it.each(['stdout', '/srv/dev/stdout', '/dev/stdout.log', '/dev/shm/stdout', '/proc/1/fd/1'])(
-  'a log can be %s',
-  (stdout) => {
-    expect(() => folder.job({ command: 'true', stdout })).not.toThrow()
-  },
-)
+it.each([
+  'stdout',
+  '/srv/dev/stdout',
+  '/dev/stdout.log',
+  '/dev/shm/stdout',
+  '/srv/dev/fd/63',
+  '/proc/1/fd/1',
+  '/proc/1/fd/63',
+])('a log can be %s', (stdout) => {
+  expect(() => folder.job({ command: 'true', stdout })).not.toThrow()
+})
 
 it('a job runs with /dev/null as its logs', async () => {
   const job = folder.job({ command: 'echo one && echo two >&2', stdout: '/dev/null', stderr: '/dev/null' })
