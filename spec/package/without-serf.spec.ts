@@ -19,10 +19,11 @@ it('without Serf, npm test skips the specs that need it, and runs the others', (
   expect(result['numPassedTests']).toBeGreaterThan(0)
 })
 
-it('a failed assertion still fails if afterEach then misses Serf', () => {
+it('a failed assertion still fails if afterEach or a disposal then misses Serf', () => {
   const assertionResults = [
     { title: 'has a wrong assertion', status: 'failed' },
     { title: 'needs Serf', status: 'pending' },
+    { title: 'has a wrong assertion, and a disposal that needs Serf', status: 'failed' },
   ]
   expect(jestWithoutSerf('--testMatch', '**/cleanup-needs-serf.ts')).toMatchObject({
     success: false,
