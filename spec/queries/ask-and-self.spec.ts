@@ -64,9 +64,12 @@ describe.each(agentKinds)('ask and self, $kind', ({ kind, startCluster }) => {
       await until(
         'web-3 has failed',
         async () =>
-          (await failureOf(client.ask('web-3', 'greet', '', { timeout: 100 }))).code === 'NOT_ALIVE',
+          (await valueOf(client.members())).some(
+            ({ name, status }) => name === 'web-3' && status === 'failed',
+          ),
         TO_FIND_FAILED,
       )
+      expect(await failureOf(client.ask('web-3', 'greet'))).toMatchObject({ code: 'NOT_ALIVE' })
     } finally {
       await stopAll(...agents)
     }

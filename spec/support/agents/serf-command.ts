@@ -5,6 +5,12 @@ import { until } from '../time/until'
 const run = promisify(execFile)
 
 /**
+ * The words for a `serf query` that ends at once. It asks for no acks, because before Serf 0.10.0, one that arrives
+ * just at the deadline crashes the asking agent. Source: serf/serf.go, `handleQueryResponse`, and commit 7c00845.
+ */
+export const QUICK_QUERY = ['query', '-no-ack', '-timeout=10ms'] as const
+
+/**
  * Runs a command of the `serf` command line against the agent, and gives what it prints. A failure carries its stderr.
  */
 export async function serf(
